@@ -19,11 +19,21 @@ import java.util.concurrent.CompletableFuture;
 record StampedPromotion(ShardContext shard, ShardAppends appends) {
     /** Promotes a log that may lack entries of its predecessor. */
     CompletableFuture<AppendOutcome> promote(boolean restored, Duration timeout) {
-        boolean known = appends.isCurrent(); // first: the level may be raised meanwhile
+        if (hasLevel() || !shard.leads()) {
+            return append(restored, timeout);
+        }
+        // A new leader knows the feature level only once it has applied the log.
+        return appends.awaitCurrent(timeout)
+                .thenCompose(known -> known
+                        ? append(restored, timeout)
+                        : CompletableFuture.completedFuture(ShardAppends.NOT_CURRENT));
+    }
+
+    private CompletableFuture<AppendOutcome> append(boolean restored, Duration timeout) {
         if (hasLevel()) {
             return appends.appendInternal(renumbering(restored), timeout);
         }
-        if (!known) {
+        if (!appends.isCurrent()) {
             return CompletableFuture.completedFuture(appends.refusal().orElse(ShardAppends.NOT_CURRENT));
         }
         LogRecord plain = LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(group(), restored));

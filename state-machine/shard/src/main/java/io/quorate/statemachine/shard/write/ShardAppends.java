@@ -24,6 +24,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * The write path of one shard's replica: takes or refuses appends, hands them to the engine in batches, and answers each once, when its
@@ -40,6 +42,11 @@ public final class ShardAppends {
     private final ConcernWaiter concerns;
     private final RaftBatcher batcher;
     private volatile boolean current;
+
+    /** Completes at the next change of {@link #current}. */
+    private final AtomicReference<CompletableFuture<Void>> nextChange =
+            new AtomicReference<>(new CompletableFuture<>());
+
     private volatile boolean becomesStandby;
     private volatile Optional<Rejected> backPressure = Optional.empty();
     private final AwaitedStandbys standbys;
@@ -201,6 +208,16 @@ public final class ShardAppends {
     /** Whether this replica leads and has applied what earlier leaders committed. */
     public boolean isCurrent() {
         return current;
+    }
+
+    /** Waits until a new leader {@link #isCurrent}; false if its leadership or the time ends first. */
+    public CompletableFuture<Boolean> awaitCurrent(Duration timeout) {
+        CompletableFuture<Void> change = nextChange.get();
+        return current
+                ? CompletableFuture.completedFuture(true)
+                : change.copy()
+                        .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS)
+                        .thenApplyAsync(changed -> current, node.executors().workers());
     }
 
     /** Appends a record of the log's own. */
@@ -372,6 +389,7 @@ public final class ShardAppends {
     /** This replica has become ready to lead. */
     public void leaderReady() {
         current = true;
+        nextChange.getAndSet(new CompletableFuture<>()).complete(null);
         retention.checkSoon();
         node.executors().workers().execute(batcher::pump);
     }
@@ -379,6 +397,7 @@ public final class ShardAppends {
     /** Leadership went elsewhere: what waits here is certainly not in the log. */
     public void leaderLost() {
         current = false;
+        nextChange.getAndSet(new CompletableFuture<>()).complete(null);
         node.executors()
                 .workers()
                 .execute(() -> batcher.rejectQueued(RejectReason.NOT_LEADER, "this replica does not lead (any more)"));
