@@ -139,14 +139,14 @@ class HandOverTest {
     }
 
     private static void checkArchived(ClusterAdmin admin, String servers, String shard, Path place) {
-        run(servers, "kv put " + shard + " archived yes");
+        run(servers, "kv put " + shard + " saved yes");
         long lsn = admin.typed().leader(new ShardId(shard)).appliedLsn();
-        run(servers, "kv put " + shard + " later yes");
+        run(servers, "kv put " + shard + " subsequent yes");
         await().atMost(TIMEOUT).until(() -> admin.typed().slots(new ShardId(shard)).stream()
                 .anyMatch(slot -> slot.name().equals("archive") && slot.confirmed() >= lsn));
         CommandRun.run("archive verify " + place);
         run(servers, "restore copy --replicas 1 --archive " + place);
-        assertThat(run(servers, "kv get copy archived")).isEqualTo("yes");
+        assertThat(run(servers, "kv get copy saved")).isEqualTo("yes");
     }
 
     @Test
@@ -290,7 +290,7 @@ class HandOverTest {
                 load.checkAllIn(key -> old.shard(new ShardId("copy")));
             }
             await().atMost(TIMEOUT)
-                    .untilAsserted(() -> run(third.address(1), "kv get orders archived --consistency eventual"));
+                    .untilAsserted(() -> run(third.address(1), "kv get orders saved --consistency eventual"));
             List.of(a, b).forEach(HandOverTest::awaitHealthy);
         }
     }

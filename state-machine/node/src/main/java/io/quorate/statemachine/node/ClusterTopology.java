@@ -272,7 +272,7 @@ public final class ClusterTopology {
         List<ShardId> split = List.copyOf(moves.keySet());
         calls.onMetadata(ShardOps.CHANGE_ROUTE, new ShardOps.Reroute(name, true, last, to, split));
         List<ShardRecord> there = calls.shards(calls.deadline());
-        to.ifPresent(route -> checkOwned(name, route, last, there));
+
         moves.forEach((loser, gainers) -> {
             if (there.stream().anyMatch(record -> record.descriptor().shard().equals(loser))) {
                 checkNoTimers(loser, gainers);
@@ -281,6 +281,8 @@ public final class ClusterTopology {
         });
         if (forGood) {
             calls.onMetadata(ShardOps.CHANGE_ROUTE, new ShardOps.Reroute(name, false, last, to, split));
+        } else {
+            to.ifPresent(route -> checkOwned(name, route, last, there));
         }
     }
 
