@@ -84,6 +84,26 @@ class ProtectionLapsesTest {
     }
 
     @Test
+    void eachSideReportsASilentPeerAfterItsOwnRestart() throws IOException {
+        nodes.stop("a");
+        nodes.stop("b");
+        nodes.start("b", addresses.get(1), List.of());
+        awaitDegraded("has not heard from its primary", atB);
+
+        nodes.stop("b");
+        nodes.start("a", addresses.get(0), List.of());
+        awaitDegraded("receives nothing", atA);
+
+        nodes.start("b", addresses.get(1), List.of());
+        nodes.eventually("status" + atA);
+        nodes.eventually("status" + atB);
+        nodes.run("standby detach s --yes" + atA);
+        nodes.stop("b");
+        nodes.start("b", addresses.get(1), List.of());
+        nodes.eventually("status" + atB);
+    }
+
+    @Test
     void anArchiveThatASwitchoverEndsIsReportedUntilTheOperatorHasActed() {
         nodes.run("archive start s " + directory.resolve("archive") + atA);
         nodes.run("slots pause s archive" + atA);

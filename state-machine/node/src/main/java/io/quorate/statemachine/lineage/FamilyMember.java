@@ -176,7 +176,7 @@ record FamilyMember(
         return link.at(link.stage() == Stage.DETACHING ? Stage.DETACHED : Stage.IDLE);
     }
 
-    private Optional<Link> armedLink(Family family) {
+    Optional<Link> armedLink(Family family) {
         return family.linkOf(side()).filter(link -> standby && link.isArmed());
     }
 }

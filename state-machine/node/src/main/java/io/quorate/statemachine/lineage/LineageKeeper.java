@@ -270,6 +270,12 @@ public final class LineageKeeper implements AutoCloseable {
         return findings;
     }
 
+    /** Returns whether this is a standby that a primary in another cluster has attached, and not detached since. */
+    public boolean isAttached(HostedShard replica) {
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        return member.armedLink(familyOf(member)).isPresent();
+    }
+
     /** Returns the shard in another cluster that has replaced this one, if it is known. */
     public Optional<Successor> successorOf(HostedShard replica) {
         FamilyMember member = LocalFamilies.memberOf(replica);

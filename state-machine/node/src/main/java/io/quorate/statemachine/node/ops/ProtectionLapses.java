@@ -20,6 +20,7 @@ import io.quorate.wal.log.Ordering;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -159,14 +160,8 @@ public final class ProtectionLapses {
             }
             return lapses;
         }
-        // A restore also sends entries to a standby, but no news of a primary.
-        if (standing.standby() && shard.shipping().primary().isPresent()) {
-            ReceiverHealth.problemOfStandby(shard.shipping().silence())
-                    .ifPresent(why -> lapses.add(new Lapse(
-                            id,
-                            "standby",
-                            why,
-                            List.of(WAIT, NextAction.INSPECT, NextAction.giveUp("standby", "promote", id.value())))));
+        if (standing.standby()) {
+            silentPrimary(shard).ifPresent(lapses::add);
         }
         shard.shipping()
                 .endedArchive()
@@ -194,6 +189,27 @@ public final class ProtectionLapses {
                             id, kind, kind + " '" + slot.name() + "' receives nothing: " + why, stepsFor(id, slot)));
                 }));
         return lapses;
+    }
+
+    /** A restore also sends entries to a standby, but no news of a primary. After a restart, only the lineage says that there is one. */
+    private Optional<Lapse> silentPrimary(HostedShard standby) {
+        ShardId id = standby.descriptor().shard();
+        Optional<Duration> silence = standby.shipping().silence();
+        if (standby.shipping().primary().isPresent()) {
+            return ReceiverHealth.problemOfStandby(silence)
+                    .map(why -> new Lapse(
+                            id,
+                            "standby",
+                            why,
+                            List.of(WAIT, NextAction.INSPECT, NextAction.giveUp("standby", "promote", id.value()))));
+        }
+        return node.lineage()
+                .filter(lineage -> silence.isEmpty() && lineage.isAttached(standby))
+                .map(lineage -> new Lapse(
+                        id,
+                        "standby",
+                        "this standby has not heard from its primary since its leader started",
+                        List.of(WAIT, NextAction.INSPECT)));
     }
 
     private Lapse replaced(HostedShard shard) {
