@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -152,6 +155,41 @@ class LineageTest {
         nodes.run("shards remove s --yes" + atC);
         nodes.run(restore + " --only s --independent" + atC);
         nodes.run("kv put s second copy" + atC);
+    }
+
+    @Test
+    void aShardThatWasRestoredElsewhereAndItsReturningOriginalAreReportedUntilOneIsDemoted() throws IOException {
+        nodes.run("backup create " + directory.resolve("backups") + atA);
+        nodes.stop("a");
+        start("c");
+        nodes.run("init --voters 1" + atC);
+        nodes.run(restore + atC);
+        nodes.eventually("status" + atC);
+
+        start("a");
+
+        for (String at : List.of(atA, atC)) {
+            await().atMost(MovableNodes.TIMEOUT)
+                    .untilAsserted(() ->
+                            assertThat(nodes.attempt("status" + at).out()).contains("two_sides", "also takes writes"));
+        }
+        nodes.run("standby demote s --yes" + atA);
+        nodes.eventually("status" + atC);
+    }
+
+    @Test
+    void aSlotThatWasDroppedWithoutARecordStillDetachesItsStandby() throws IOException {
+        AppendOutcome dropped = nodes.replica("a", "s")
+                .orElseThrow()
+                .changeSlot(SlotCommand.of(SlotCommand.Operation.DROP, "standby"), MovableNodes.TIMEOUT)
+                .join();
+        assertThat(dropped).isInstanceOf(AppendOutcome.Committed.class);
+
+        await().atMost(MovableNodes.TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> Files.readString(directory.resolve("b/LINEAGE")).contains("DETACHED"));
+        nodes.run("standby promote s --yes" + atB);
+        nodes.run("kv put s second written" + atA);
     }
 
     private void guardAndBackUp() throws IOException {

@@ -91,7 +91,8 @@ class SecondClusterTest {
         NodeClaim claim = new NodeClaim(
                 new ClusterId(new UUID(0, 1)),
                 List.of(new NodeClaim.Known(PeerId.parse("n1.0000000000000001"), nodes.address(1), false, 1)),
-                Optional.empty());
+                Optional.empty(),
+                true);
 
         try (AdminClient claimant = new AdminClient(Optional.empty())) {
             NodeOps.Hello answer = claimant.call(nodes.address(1), NodeClaim.CLAIM, claim, MovableNodes.TIMEOUT);

@@ -3,6 +3,7 @@ package io.quorate.tests.kit;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -34,6 +35,11 @@ final class GuardedTransaction implements StateTransaction, Timers {
     @Override
     public int applyVersion() {
         return checked("apply version").applyVersion();
+    }
+
+    @Override
+    public long revisionOf(LogEntry entry) {
+        return checked("revision").revisionOf(entry);
     }
 
     @Override

@@ -235,8 +235,8 @@ public final class StandbyCommand extends CommandGroup {
             description = {
                 "Stops sending to a standby and retaining log for it; in the primary's cluster.",
                 "",
-                "The standby is notified, so that it does not assume that the primary has failed. If it is unreachable and"
-                        + " its nodes set promoteStandbysAfter, it promotes itself, and fences this shard at first contact."
+                "The standby is notified, so that it does not assume that the primary has failed. If it is unreachable, any"
+                        + " promotion of it before it has heard, also one by promoteStandbysAfter, fences this shard at first contact."
             },
             footer = "  quorate standby detach orders --yes")
     static final class Detach extends OnOneShard implements Runnable {

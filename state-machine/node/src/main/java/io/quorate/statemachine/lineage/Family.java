@@ -233,6 +233,15 @@ public record Family(
                         .toList();
     }
 
+    /** Returns true if neither side has shipped to the other, as when one was restored, so that no promotion need order them. */
+    boolean areUnlinked(Side one, Side other) {
+        return Stream.of(one, other)
+                        .allMatch(side ->
+                                presenceOf(side).filter(Presence::isRemoved).isEmpty())
+                && links.stream().noneMatch(link -> List.of(link.standby, link.attachment.primary)
+                        .containsAll(List.of(one, other)));
+    }
+
     List<String> addressesOf(Side side) {
         return Stream.concat(
                         linkOf(side).stream().flatMap(link -> link.attachment.addresses.stream()),

@@ -11,6 +11,7 @@ import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShardGuard;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A shard as one of its replicas sees it, with the rules for what it adds to its {@link Family} and what it may do. Pure.
@@ -107,6 +108,22 @@ record FamilyMember(
                 .filter(link -> link.attachment().generation() == generation()
                         && link.attachment().slot().equals(slot))
                 .reduce(family, (next, link) -> next.with(link.at(Stage.DETACHING)), Family::merge);
+    }
+
+    /**
+     * Returns the links of this primary whose slots were dropped without a record, as by a leader that then failed or ran release 0.3. A
+     * recovery or a promotion can also take a slot away, but its standby was not detached, so it may still replace this shard.
+     */
+    List<Link> droppedLinks(Family family, Set<String> slots) {
+        if (standby || descriptor.generation().value() != generation()) {
+            return List.of();
+        }
+        return family.linksFrom(side()).stream()
+                .filter(link -> link.stage() == Stage.ATTACHED
+                        && link.attachment().generation() == generation()
+                        && !slots.contains(link.attachment().slot())
+                        && family.promotions().stream().allMatch(promotion -> promotion.stamp() < link.stamp()))
+                .toList();
     }
 
     /** Returns the promotion in another cluster that forbids this shard to take writes. */

@@ -241,6 +241,12 @@ public final class LineageKeeper implements AutoCloseable {
         return obstacle.map(why -> describeHeld(restored, why));
     }
 
+    /** Returns true if a restore has left this shard a standby. */
+    public boolean isHeld(HostedShard replica) {
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        return member.isHeld(familyOf(member));
+    }
+
     private static String describeHeld(FamilyMember member, String why) {
         ShardId shard = member.descriptor().shard();
         return "shard " + shard + " is restored as a standby and takes no writes, because " + why
@@ -248,7 +254,7 @@ public final class LineageKeeper implements AutoCloseable {
                 + " 'quorate standby promote " + shard + "'";
     }
 
-    /** Returns a finding for each shard that this node leads, and that its restore has left a standby. */
+    /** Returns findings for the shards of this node, and that a restore has left a standby, or writable beside another. */
     public List<ClusterFinding> findings() {
         List<ClusterFinding> findings = new ArrayList<>();
         for (FamilyKey key : store.keys()) {
@@ -266,6 +272,18 @@ public final class LineageKeeper implements AutoCloseable {
                             shard,
                             message,
                             List.of(NextAction.giveUp("standby", "promote", shard)))));
+            if (local.roleOf(key) == ShardRole.PRIMARY) {
+                partners.writableSides(key)
+                        .forEach((side, address) -> findings.add(new ClusterFinding(
+                                ClusterFinding.Code.TWO_SIDES,
+                                "",
+                                shard,
+                                side + " at " + address
+                                        + " also takes writes, because one of the two was restored while the other"
+                                        + " was unreachable; run 'quorate standby demote " + shard
+                                        + "' at the outdated one",
+                                List.of(NextAction.INSPECT))));
+            }
         }
         return findings;
     }

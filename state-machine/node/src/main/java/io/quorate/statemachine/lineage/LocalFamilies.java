@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -190,10 +191,22 @@ final class LocalFamilies {
                 }
             });
         }
+        if (!droppedLinks(key, replica).isEmpty()) {
+            return replica.shipping().fencing().catchUp(TIMEOUT).thenRun(() -> droppedLinks(key, replica)
+                    .forEach(link -> store.update(key, known -> known.with(link.at(Family.Stage.DETACHING)))));
+        }
         // A leader that is still replaying its log may see a standby in a shard that was promoted.
         return member.dueConfirmation(family).isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : replica.shipping().fencing().catchUp(TIMEOUT).thenCompose(current -> standDown(key, replica));
+    }
+
+    private List<Link> droppedLinks(FamilyKey key, HostedShard replica) {
+        Family family = store.get(key); // It is read first, because a slot exists before its link.
+        return memberOf(replica)
+                .droppedLinks(
+                        family,
+                        replica.slots().stream().map(slot -> slot.slot().name()).collect(Collectors.toSet()));
     }
 
     private CompletableFuture<Void> standDown(FamilyKey key, HostedShard replica) {

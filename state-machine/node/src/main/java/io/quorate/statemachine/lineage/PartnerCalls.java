@@ -32,11 +32,14 @@ final class PartnerCalls {
     /** An earlier release or an access rule refuses a note, and each refusal may be audited there. */
     private static final Duration RETRY_REFUSED = Duration.ofSeconds(30);
 
+    /** How often a side that could also be a primary is asked for its role. */
+    private static final Duration WATCH = Duration.ofSeconds(5);
+
     /** A family, one of its sides, and an address at which a node of that side may be. */
     record Target(FamilyKey key, Side side, String address) {}
 
-    /** @param dueNanos empty if the partner has the family */
-    private record Attempt(Family family, Optional<Long> dueNanos, boolean refused) {}
+    /** @param dueNanos empty if the partner has the family, and need not be watched */
+    private record Attempt(Family family, Optional<Long> dueNanos, boolean refused, ShardRole role) {}
 
     private final ClusterId cluster;
     private final LineageStore store;
@@ -110,10 +113,29 @@ final class PartnerCalls {
                 attempts.put(
                         target,
                         answer.filter(it -> it.cluster().equals(target.side().cluster()))
-                                .map(it -> new Attempt(it.family().merge(sent), Optional.empty(), false))
+                                .map(it -> answered(target, it.family().merge(sent), it.role()))
                                 .orElseGet(() -> failed(target, sent, reply)));
             }
         }
+    }
+
+    private Attempt answered(Target target, Family family, ShardRole role) {
+        boolean watched = family.areUnlinked(ownSide(target.key()), target.side());
+        return new Attempt(
+                family, watched ? Optional.of(System.nanoTime() + WATCH.toNanos()) : Optional.empty(), false, role);
+    }
+
+    /** Returns the watched sides that took writes when they last answered, each with one of its addresses. */
+    Map<Side, String> writableSides(FamilyKey key) {
+        Map<Side, String> sides = new HashMap<>();
+        attempts.forEach((target, last) -> {
+            if (target.key().equals(key)
+                    && last.role() == ShardRole.PRIMARY
+                    && last.dueNanos().isPresent()) {
+                sides.put(target.side(), target.address());
+            }
+        });
+        return sides;
     }
 
     private Attempt failed(Target target, Family sent, NoteLink.Reply reply) {
@@ -126,7 +148,11 @@ final class PartnerCalls {
                     target.side(),
                     reply.text());
         }
-        return new Attempt(sent, Optional.of(System.nanoTime() + (refused ? RETRY_REFUSED : RETRY).toNanos()), refused);
+        return new Attempt(
+                sent,
+                Optional.of(System.nanoTime() + (refused ? RETRY_REFUSED : RETRY).toNanos()),
+                refused,
+                ShardRole.NONE);
     }
 
     private NoteLink.Reply send(NoteLink link, Target target, Family family) {

@@ -100,6 +100,11 @@ public interface ShardShipping {
      */
     CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout);
 
+    /** Promotes a restored shard in the place of another. Like every restored shard, it gets the feature level that keeps its versions new. */
+    default CompletableFuture<AppendOutcome> promoteRestored(Duration timeout) {
+        return promote(false, timeout);
+    }
+
     /** Promotes a standby in a switchover or a split. It needs feature level 9. */
     default CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
         throw new UnsupportedOperationException(getClass().getName() + " cannot inherit");

@@ -15,8 +15,9 @@ import java.util.Optional;
  * @param claimant the cluster. The field is not named {@code cluster}, which would name that of the recipient
  * @param peers its present and removed peers
  * @param plan the bootstrap lists of the calling node, if it has any
+ * @param working whether the calling node knows a leader of its metadata
  */
-public record NodeClaim(ClusterId claimant, List<Known> peers, Optional<BootstrapPlan> plan) {
+public record NodeClaim(ClusterId claimant, List<Known> peers, Optional<BootstrapPlan> plan, boolean working) {
     /** It needs the role that may also remove every shard of the recipient. */
     public static final AdminOperation<NodeClaim, NodeOps.Hello> CLAIM =
             AdminOperation.change("cluster.claim", NodeClaim.class, NodeOps.Hello.class);
@@ -28,7 +29,10 @@ public record NodeClaim(ClusterId claimant, List<Known> peers, Optional<Bootstra
     public enum Verdict {
         /** The claim is for another node, or an operator has created the recipient's cluster. */
         IGNORE,
-        /** The recipient's cluster is the older one, or an operator has added nodes to it, so a person must decide. */
+        /**
+         * A person must decide: the recipient's cluster is the older one, an operator has added nodes to it, or the claimant may be the
+         * remains of a lost cluster, which could not take the node back.
+         */
         REPORT,
         STOP
     }
@@ -77,7 +81,8 @@ public record NodeClaim(ClusterId claimant, List<Known> peers, Optional<Bootstra
     /** Decides for the recipient. Both times come from the clock of its machine. */
     public Verdict judge(NodeOps.Hello node, Optional<Formed> formed) {
         return predecessorOf(node)
-                .map(before -> formed.filter(own -> own.sinceMillis() < before.sinceMillis()
+                .map(before -> formed.filter(own -> !working
+                                        || own.sinceMillis() < before.sinceMillis()
                                         || own.nodes()
                                                 > node.bootstrap()
                                                         .orElseThrow()

@@ -31,8 +31,13 @@ final class StandbyOperations {
         }
         Optional<PrimaryNews> primary = shard.shipping().primary();
         boolean diverged = shard.shipping().standing().diverged();
-        long lsn = VersionOperations.committed(
-                shard.shipping().promote(request.besides(), timeout).join(), "the standby was promoted");
+        boolean held = !request.besides()
+                && lineage.filter(keeper -> keeper.isHeld(shard)).isPresent();
+        AppendOutcome outcome = (held
+                        ? shard.shipping().promoteRestored(timeout)
+                        : shard.shipping().promote(request.besides(), timeout))
+                .join();
+        long lsn = VersionOperations.committed(outcome, "the standby was promoted");
         if (!request.besides()) {
             lineage.ifPresent(keeper -> keeper.promoted(shard));
         }

@@ -13,6 +13,7 @@ import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import io.quorate.wal.membership.MembershipService;
@@ -50,6 +51,8 @@ public final class NodeClaims implements AutoCloseable {
     /** The last call to each address, which completes with the time of the next. Guarded by this. */
     private final Map<String, CompletableFuture<Long>> calls = new HashMap<>();
 
+    private volatile boolean working;
+
     public NodeClaims(NodeId self, Optional<BootstrapPlan> plan, Optional<TlsFiles> tls) {
         this.plan = plan;
         this.nodes = new AdminClient(tls);
@@ -72,6 +75,13 @@ public final class NodeClaims implements AutoCloseable {
                         && book.nodesAt(address).isEmpty())
                 .forEach(suspects::add));
         calls.keySet().retainAll(suspects);
+        boolean worked = working;
+        working = host.find(ShardId.METADATA)
+                .flatMap(replica -> replica.status().leader())
+                .isPresent();
+        if (working && !worked) { // The claims so far could only be reported.
+            calls.values().removeIf(CompletableFuture::isDone);
+        }
         for (String address : suspects) {
             CompletableFuture<Long> last = calls.get(address);
             if (last == null || last.isDone() && System.nanoTime() - last.join() >= 0) {
@@ -85,7 +95,7 @@ public final class NodeClaims implements AutoCloseable {
                 .map(peer -> new NodeClaim.Known(peer.id(), peer.address(), false, book.sinceMillis(peer.id())));
         Stream<NodeClaim.Known> removed =
                 book.removed().stream().map(peer -> new NodeClaim.Known(peer, book.addressOf(peer, ""), true, 0));
-        return new NodeClaim(cluster, Stream.concat(present, removed).toList(), plan);
+        return new NodeClaim(cluster, Stream.concat(present, removed).toList(), plan, working);
     }
 
     /** Passes a claim that this node has accepted on to the initial peers, once. */

@@ -34,7 +34,7 @@ class NodeClaimTest {
 
     private static NodeClaim claim(Known first, Optional<BootstrapPlan> plan) {
         return new NodeClaim(
-                OLD, List.of(first, new Known(PeerId.parse("n2.0000000000000002"), "b:1", false, 100)), plan);
+                OLD, List.of(first, new Known(PeerId.parse("n2.0000000000000002"), "b:1", false, 100)), plan, true);
     }
 
     private static NodeOps.Hello hello(
@@ -88,6 +88,16 @@ class NodeClaimTest {
     void aClusterThatIsOlderOrHasGrownOnlyReportsTheClaim() {
         assertThat(CLAIM.judge(SECOND, Optional.of(new Formed(50, 1)))).isEqualTo(Verdict.REPORT);
         assertThat(CLAIM.judge(SECOND, Optional.of(new Formed(200, 2)))).isEqualTo(Verdict.REPORT);
+    }
+
+    @Test
+    void theRemainsOfALostClusterDoNotStopItsReplacement() {
+        NodeClaim leaderless = new NodeClaim(OLD, CLAIM.peers(), CLAIM.plan(), false);
+
+        assertThat(leaderless.judge(SECOND, LATER)).isEqualTo(Verdict.REPORT);
+        assertThat(leaderless.judge(hello("n1", "a:1", PLAN, Optional.empty(), Optional.empty()), Optional.empty()))
+                .as("a node that has formed nothing yet")
+                .isEqualTo(Verdict.STOP);
     }
 
     @Test

@@ -332,7 +332,12 @@ public final class LogShipping implements ShardShipping {
     @Override
     public CompletableFuture<AppendOutcome> promote(boolean besides, Duration timeout) {
         boolean takesOver = !besides && standing().standby();
-        return counted(takesOver, new StampedPromotion(shard, appends).promote(besides, timeout));
+        return counted(takesOver, new StampedPromotion(shard, appends).promote(besides, besides, timeout));
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> promoteRestored(Duration timeout) {
+        return counted(standing().standby(), new StampedPromotion(shard, appends).promote(true, false, timeout));
     }
 
     @Override

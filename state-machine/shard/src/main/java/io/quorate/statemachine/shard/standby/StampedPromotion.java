@@ -18,25 +18,25 @@ import java.util.concurrent.CompletableFuture;
 /** Appends the entry that promotes a standby. From feature level 10 on, it has this node's clock for the {@link Numbering}. Thread-safe. */
 record StampedPromotion(ShardContext shard, ShardAppends appends) {
     /** Promotes a log that may lack entries of its predecessor. */
-    CompletableFuture<AppendOutcome> promote(boolean restored, Duration timeout) {
+    CompletableFuture<AppendOutcome> promote(boolean restored, boolean besides, Duration timeout) {
         if (hasLevel() || !shard.leads()) {
-            return append(restored, timeout);
+            return append(restored, besides, timeout);
         }
         // A new leader knows the feature level only once it has applied the log.
         return appends.awaitCurrent(timeout)
                 .thenCompose(known -> known
-                        ? append(restored, timeout)
+                        ? append(restored, besides, timeout)
                         : CompletableFuture.completedFuture(ShardAppends.NOT_CURRENT));
     }
 
-    private CompletableFuture<AppendOutcome> append(boolean restored, Duration timeout) {
+    private CompletableFuture<AppendOutcome> append(boolean restored, boolean besides, Duration timeout) {
         if (hasLevel()) {
-            return appends.appendInternal(renumbering(restored), timeout);
+            return appends.appendInternal(renumbering(besides), timeout);
         }
         if (!appends.isCurrent()) {
             return CompletableFuture.completedFuture(appends.refusal().orElse(ShardAppends.NOT_CURRENT));
         }
-        LogRecord plain = LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(group(), restored));
+        LogRecord plain = LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(group(), besides));
         if (!restored || !shard.state().facts().standing().standby()) {
             return appends.appendInternal(plain, timeout);
         }
@@ -47,7 +47,7 @@ record StampedPromotion(ShardContext shard, ShardAppends appends) {
         return new VersionAgreement(shard)
                 .survey()
                 .thenCompose(survey -> appends.appendInternal(
-                        survey.objections(raised).isEmpty() ? renumbering(true) : plain, timeout));
+                        survey.objections(raised).isEmpty() ? renumbering(besides) : plain, timeout));
     }
 
     /** Returns the record for a log that has all entries of its predecessor. Its revisions continue. */
@@ -55,8 +55,8 @@ record StampedPromotion(ShardContext shard, ShardAppends appends) {
         return (hasLevel() ? inheritance.stamped(now(false)) : inheritance).promotion(group());
     }
 
-    private LogRecord renumbering(boolean restored) {
-        return Inheritance.NOTHING.stamped(now(true)).promotion(group(), restored);
+    private LogRecord renumbering(boolean besides) {
+        return Inheritance.NOTHING.stamped(now(true)).promotion(group(), besides);
     }
 
     private boolean hasLevel() {
