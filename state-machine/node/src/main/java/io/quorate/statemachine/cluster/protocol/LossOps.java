@@ -74,7 +74,11 @@ public final class LossOps {
         Lsn applied = standby.status().applied();
         long knownMissing = primaryLsn - applied.value();
         return new PossibleLoss(
-                id(shard, "promotion " + shard.groupId() + " " + timeline),
+                // With the epoch, a deposed leader that withdraws its attempt cannot erase the promotion of the next.
+                id(
+                        shard,
+                        "promotion " + shard.groupId() + " " + timeline + " "
+                                + standby.status().epoch()),
                 shard.shard(),
                 Optional.empty(),
                 Optional.empty(),

@@ -119,6 +119,14 @@ public final class StandbyTakeover implements AutoCloseable {
             again.run();
             return;
         }
+        // Recording can take seconds, in which the primary may have returned.
+        if (!isDue(shard.shipping().standing(), shard.shipping().silence())) {
+            if (shard.shipping().standing().standby()) {
+                losses.withdraw(loss.id());
+            }
+            tried.remove(shard.descriptor().groupId());
+            return;
+        }
         shard.shipping().promote(false, TIMEOUT).whenComplete((outcome, bug) -> {
             if (outcome instanceof AppendOutcome.Committed) {
                 promoted.accept(shard);
