@@ -36,12 +36,15 @@ record ClosedReplica(ShardDescriptor shard, GroupFiles files) implements ClosedG
             return replayWhole(keys);
         } catch (IOException e) {
             if (Files.isDirectory(files.log())) {
-                ReplicaLog.readIntact(Directory.onDisk(files.log()), batch -> {
+                String skipped = ReplicaLog.readIntact(Directory.onDisk(files.log()), batch -> {
                     if (!keys.applied().covers(batch.lastDot())) {
                         keys.applyDespiteGaps(batch);
                     }
                 });
                 keys.flush();
+                if (!skipped.isEmpty()) {
+                    throw new IOException(skipped, e);
+                }
             }
             throw e;
         }

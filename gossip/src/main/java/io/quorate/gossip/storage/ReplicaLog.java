@@ -11,7 +11,10 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
+import io.quorate.wal.recovery.LogGap;
+import io.quorate.wal.recovery.SkippedGaps;
 import io.quorate.wal.segment.Durability;
+import io.quorate.wal.segment.EntryPosition;
 import io.quorate.wal.segment.IntactEntries;
 import io.quorate.wal.segment.LogIdentity;
 import io.quorate.wal.segment.LogLimits;
@@ -67,13 +70,27 @@ public final class ReplicaLog implements Closeable {
         return opened;
     }
 
-    /** Passes on each batch of a damaged log that can still be read. */
-    public static void readIntact(Directory directory, Consumer<WriteBatch> into) throws IOException {
-        IntactEntries.read(directory, entry -> {
-            if (ItemRecord.decode(entry, directory.pathOf("")).item() instanceof WriteBatch batch) {
-                into.accept(batch);
+    /** Passes on each batch of a damaged log that can still be read, and describes what it has skipped, if anything. */
+    public static String readIntact(Directory directory, Consumer<WriteBatch> into) throws IOException {
+        SkippedGaps skipped = new SkippedGaps();
+        IntactEntries.read(directory, new IntactEntries.Visitor() {
+            @Override
+            public void visit(LogEntry entry, EntryPosition position) {
+                try {
+                    if (ItemRecord.decode(entry, directory.pathOf("")).item() instanceof WriteBatch batch) {
+                        into.accept(batch);
+                    }
+                } catch (ReplicaLogException e) {
+                    skipped.add(e.getMessage());
+                }
+            }
+
+            @Override
+            public void skipped(LogGap gap) {
+                skipped.add(gap.describe());
             }
         });
+        return skipped.describe();
     }
 
     private void recover() throws IOException {

@@ -246,7 +246,7 @@ class ReplicaLogTest {
                 .hasMessageContaining(name)
                 .matches(DiskErrors::isDamage);
         List<WriteBatch> saved = new ArrayList<>();
-        ReplicaLog.readIntact(disk, saved::add);
+        assertThat(ReplicaLog.readIntact(disk, saved::add)).contains(" is damaged (" + name);
         assertThat(saved).isNotEmpty().isEqualTo(all.subList(1, all.size()));
     }
 

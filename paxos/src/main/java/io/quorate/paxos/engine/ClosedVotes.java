@@ -1,10 +1,7 @@
 package io.quorate.paxos.engine;
 
 import io.quorate.paxos.core.AcceptorState;
-import io.quorate.paxos.core.Action;
-import io.quorate.paxos.core.Prefix;
 import io.quorate.paxos.core.Vote;
-import io.quorate.paxos.core.VoteMerge;
 import io.quorate.paxos.storage.AcceptorLog;
 import io.quorate.paxos.storage.AcceptorLogException;
 import io.quorate.paxos.storage.GroupRecords;
@@ -45,25 +42,9 @@ record ClosedVotes(AcceptorLog log, UUID group) implements ClosedGroup.Ordered, 
     @Override
     public void replay(long afterIndex, LogSalvage.Entries into) throws IOException {
         try (GroupRecords disk = log.open(group, AcceptorState.join(), this)) {
-            Prefix start = prefixUpTo(disk.recover(afterIndex).state(), afterIndex);
-            VoteMerge merge = new VoteMerge(start);
-            visit(disk, start.index(), vote -> {
-                Action.Deliver entry = merge.next(List.of(new VoteMerge.Held(vote, false)))
-                        .orElseThrow(() -> new IOException(
-                                "slot " + vote.slot() + " is damaged, or this replica has only a share of it"));
-                into.accept(entry.epoch(), entry.index(), entry.payload());
-            });
+            VoteDelivery delivery = new VoteDelivery(disk.recover(-1).state(), afterIndex, into);
+            visit(disk, delivery.begin() - 1, delivery::take);
         }
-    }
-
-    /** The stored history ends at the stored commit index, which a checkpoint may exceed. */
-    private static Prefix prefixUpTo(AcceptorState state, long checkpoint) {
-        long index = Math.max(state.base(), Math.min(checkpoint, state.committed()));
-        Prefix last = state.history().stream()
-                .filter(prefix -> prefix.index() <= index)
-                .reduce((earlier, later) -> later)
-                .orElseThrow();
-        return new Prefix(index, last.epoch(), last.origin(), last.intact(), last.configuration());
     }
 
     private static void visit(GroupRecords disk, long afterSlot, Visitor visitor) throws IOException {

@@ -46,6 +46,8 @@ final class PaxosEngine implements ConsensusEngine {
     /** The checkpoint requests of other nodes that may wait for the disk. A transfer has one at a time. */
     static final int MAX_CALLS = 128;
 
+    static final String LOG_DIRECTORY = "log";
+
     private static final Logger log = LoggerFactory.getLogger(PaxosEngine.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long MAX_UNREAD_BYTES = 64 << 20;
@@ -60,6 +62,7 @@ final class PaxosEngine implements ConsensusEngine {
 
     private final EngineContext node;
     private final EngineParts parts;
+    private final DamagedVotes damaged = new DamagedVotes();
     /** A group stays here until its listener is closed. */
     private final Map<UUID, PaxosGroup> groups = new ConcurrentHashMap<>();
     /** The bytes of received messages that wait for an event loop. */
@@ -92,7 +95,7 @@ final class PaxosEngine implements ConsensusEngine {
     static PaxosEngine start(EngineContext node) throws IOException {
         return start(
                 node,
-                () -> AcceptorLog.open(node.directory().resolve("log"), node.cluster(), node.self()),
+                () -> AcceptorLog.open(node.directory().resolve(LOG_DIRECTORY), node.cluster(), node.self()),
                 Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
     }
 
@@ -229,6 +232,11 @@ final class PaxosEngine implements ConsensusEngine {
     }
 
     @Override
+    public Optional<ClosedGroup.Ordered> lost(ShardDescriptor shard, Path remains) {
+        return Optional.of(damaged.of(shard.groupId(), remains));
+    }
+
+    @Override
     public void delete(UUID id) throws IOException {
         if (groups.containsKey(id)) {
             throw new IOException("cannot delete the Paxos group " + id + ": it is open, or has not finished closing");
@@ -243,7 +251,7 @@ final class PaxosEngine implements ConsensusEngine {
 
     @Override
     public void scrubShared(LongConsumer bytesRead) throws IOException {
-        LogCheck.scrub(Directory.onDisk(node.directory().resolve("log")), bytesRead);
+        LogCheck.scrub(Directory.onDisk(node.directory().resolve(LOG_DIRECTORY)), bytesRead);
     }
 
     @Override

@@ -12,9 +12,8 @@ public sealed interface ClosedGroup {
     /** A group with a leader. */
     non-sealed interface Ordered extends ClosedGroup {
         /**
-         * Delivers the entries after an index, committed or not. It may deliver earlier ones first.
-         *
-         * @throws IOException at the first entry that this replica cannot read by itself
+         * Delivers the entries after an index, committed or not, and reports each gap in its place. A gap at the end may be only a
+         * possibility: damaged bytes that could be further entries.
          */
         void replay(long afterIndex, LogSalvage.Entries into) throws IOException;
     }

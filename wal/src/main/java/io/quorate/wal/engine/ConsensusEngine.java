@@ -3,6 +3,8 @@ package io.quorate.wal.engine;
 import io.quorate.topology.ShardDescriptor;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.LongConsumer;
 
@@ -47,6 +49,15 @@ public interface ConsensusEngine extends Closeable {
     /** Returns the data of a closed group that this engine holds. A replica is not set aside, and not deleted, if this fails. */
     default ClosedGroup closed(ShardDescriptor shard) throws IOException {
         throw new IOException("engine '" + shard.consensus().engine() + "' cannot copy a closed replica");
+    }
+
+    /**
+     * Returns what is left of a group that this engine no longer holds.
+     *
+     * @param remains holds the engine's former directories, which the node has moved there because their shared log was damaged
+     */
+    default Optional<ClosedGroup.Ordered> lost(ShardDescriptor shard, Path remains) {
+        return Optional.empty();
     }
 
     /**

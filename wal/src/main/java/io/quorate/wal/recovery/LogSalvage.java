@@ -10,6 +10,16 @@ public interface LogSalvage extends SurvivingLog {
     @FunctionalInterface
     interface Entries {
         void accept(long epoch, long index, Bytes payload);
+
+        /** Hears of entries that a closed log cannot deliver. The reading continues after them unless this fails, as it does by default. */
+        default void skipped(LogGap gap) throws IOException {
+            throw new IOException(gap.describe());
+        }
+
+        /** Hears of an entry of which the replica holds only a coded share. By default, that is a gap. */
+        default void share(long epoch, long index) throws IOException {
+            skipped(LogGap.missing(index, index, "this replica has only a coded share"));
+        }
     }
 
     /**
