@@ -89,6 +89,9 @@ class ArchitectureTest {
     static final ArchTests sealedTypes = ArchTests.in(SealedTypesTest.class);
 
     @ArchTest
+    static final ArchTests deletionRules = ArchTests.in(DeletionRulesTest.class);
+
+    @ArchTest
     static final ArchRule modulesDependInOneDirection = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
             .layer("topology")

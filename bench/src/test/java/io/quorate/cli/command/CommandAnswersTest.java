@@ -92,6 +92,7 @@ class CommandAnswersTest {
                 "salvage list",
                 "losses list",
                 "losses acknowledge orders-5f3a9c01b2d4 --yes",
+                "salvage rebuild orders --dry-run",
                 "salvage read orders-n2-5f3a9c01 --save " + directory.resolve("salvaged"),
                 "salvage discard orders-n2-5f3a9c01 --yes",
                 "nodes list",

@@ -27,6 +27,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.recovery.CombinedLog;
 import io.quorate.wal.recovery.SurvivingReplica;
 import java.time.Duration;
 import java.util.HashMap;
@@ -50,6 +51,7 @@ final class RecoveryRun {
     private final Consumer<String> progress;
     private final Map<ShardId, RecoveryResult.Rebuilt> rebuilt = new HashMap<>();
     private final Map<ShardId, String> failures = new HashMap<>();
+    private Optional<CombinedLog> combined = Optional.empty();
 
     RecoveryRun(ClusterAdmin admin, Survivors census, RecoveryPlan plan, Consumer<String> progress) {
         this.admin = admin;
@@ -57,6 +59,12 @@ final class RecoveryRun {
         this.census = census;
         this.plan = plan;
         this.progress = progress;
+    }
+
+    /** Has the only rebuilt shard apply this log, instead of merging the logs of its open replicas. */
+    RecoveryRun combining(CombinedLog log) {
+        combined = Optional.of(log);
+        return this;
     }
 
     void resumeMetadata() {
@@ -142,13 +150,14 @@ final class RecoveryRun {
                 .toList();
         awaitNoOldLeader(next);
         progress.accept("shard " + next.shard() + ": merging the surviving logs on " + source.node());
-        RecoveryProtocol.Step seal = new RecoveryProtocol.Step(id, next, Optional.of(others), Optional.of(source));
+        RecoveryProtocol.Step seal =
+                new RecoveryProtocol.Step(id, next, Optional.of(others), Optional.of(source), combined);
         RecoveryProtocol.Sealed sealed = call(source, RecoveryProtocol.SEAL, seal, AdminProtocol.MOST_TIMEOUT);
         // A source that has deleted its old replica keeps the state of an earlier run, and reads no log.
-        List<PeerId> merged = logs.contains(source) ? logs : List.of();
+        List<PeerId> merged = logs.contains(source) && combined.isEmpty() ? logs : List.of();
         Optional<RecoveryResult.Rebuilt> result = sealed.lsn()
                 .map(lsn -> new RecoveryResult.Rebuilt(
-                        lsn, sealed.unused().orElse(0L), setChunksAside(seal, sealed.index(), lsn, merged)));
+                        lsn, sealed.unused().orElse(0L), setChunksAside(seal, sealed, lsn, merged)));
         progress.accept("shard " + next.shard() + ": starting generation " + next.generation()
                 + result.map(kept -> " after lsn " + kept.keptUpTo()).orElse(""));
         call(source, RecoveryProtocol.BEGIN, begin, AdminProtocol.MOST_TIMEOUT);
@@ -160,12 +169,13 @@ final class RecoveryRun {
         }
     }
 
-    private int setChunksAside(RecoveryProtocol.Step seal, Optional<Long> index, Lsn lsn, List<PeerId> merged) {
+    private int setChunksAside(
+            RecoveryProtocol.Step seal, RecoveryProtocol.Sealed sealed, Lsn lsn, List<PeerId> merged) {
         int files = 0;
         for (PeerId peer : plan.survivors()) {
             RecoveryProtocol.Step step = new RecoveryProtocol.Step(id, seal.next(), seal.others(), Optional.of(peer));
-            RecoveryProtocol.SetAside request =
-                    new RecoveryProtocol.SetAside(step, index, lsn.value(), Optional.of(merged.contains(peer)));
+            RecoveryProtocol.SetAside request = new RecoveryProtocol.SetAside(
+                    step, sealed.index(), lsn.value(), Optional.of(merged.contains(peer)), sealed.chain());
             files += call(peer, RecoveryProtocol.SET_ASIDE, request).files();
         }
         return files;

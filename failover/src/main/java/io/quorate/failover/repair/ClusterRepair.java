@@ -269,7 +269,7 @@ public final class ClusterRepair {
                 .findFirst()
                 .map(
                         shard -> "shard " + shard.name()
-                                + " has too few working replicas; start its other nodes, or see 'quorate recover --help' and 'quorate salvage list' if they are lost or damaged too");
+                                + " has too few working replicas; start its other nodes, or see 'quorate recover --help' if they are lost, and 'quorate salvage rebuild --help' if they are damaged too");
     }
 
     /** Carries a task out, unless it has an obstacle. */

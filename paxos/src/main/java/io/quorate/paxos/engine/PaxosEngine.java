@@ -19,6 +19,7 @@ import io.quorate.wal.transfer.CheckpointRequest;
 import io.quorate.wal.transfer.CheckpointSender;
 import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -232,8 +233,8 @@ final class PaxosEngine implements ConsensusEngine {
     }
 
     @Override
-    public Optional<ClosedGroup.Ordered> lost(ShardDescriptor shard, Path remains) {
-        return Optional.of(damaged.of(shard.groupId(), remains));
+    public Optional<ClosedGroup.Ordered> storedIn(ShardDescriptor shard, Path files) {
+        return Optional.of(Files.isRegularFile(files) ? new CopiedVotes(files) : damaged.of(shard.groupId(), files));
     }
 
     @Override

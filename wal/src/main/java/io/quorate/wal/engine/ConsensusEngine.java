@@ -52,11 +52,12 @@ public interface ConsensusEngine extends Closeable {
     }
 
     /**
-     * Returns what is left of a group that this engine no longer holds.
+     * Reads a group from files outside of the engine's directory; empty if the engine cannot.
      *
-     * @param remains holds the engine's former directories, which the node has moved there because their shared log was damaged
+     * @param files what {@link ClosedGroup#copyTo} has made, or where the node has moved the engine's directories because their shared log
+     *     was damaged
      */
-    default Optional<ClosedGroup.Ordered> lost(ShardDescriptor shard, Path remains) {
+    default Optional<ClosedGroup.Ordered> storedIn(ShardDescriptor shard, Path files) {
         return Optional.empty();
     }
 

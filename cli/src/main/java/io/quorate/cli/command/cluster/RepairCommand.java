@@ -23,8 +23,9 @@ import picocli.CommandLine.Parameters;
         description = {
             "Refills damaged and missing replicas, wiped nodes, missing voters and lost chunks.",
             "",
-            "Each replica leaves its shard and joins it as a new member, while the shard serves. The damaged files are kept until it is"
-                    + " whole, and those of a gossip replica until 'quorate salvage discard'. If the command or a node is killed, repeat it.",
+            "Each replica leaves its shard and joins it as a new member, while the shard serves. The damaged files are deleted only if"
+                    + " the shard proves to have all their writes. Otherwise, and for a closed gossip replica, they stay set aside for"
+                    + " 'quorate salvage'. If the command or a node is killed, repeat it.",
             "",
             "Exits with 7 if something could not be checked or repaired."
         },

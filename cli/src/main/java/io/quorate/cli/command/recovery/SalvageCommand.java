@@ -29,10 +29,15 @@ import picocli.CommandLine.Parameters;
             "Reads writes out of replicas that were set aside.",
             "",
             "A node sets a replica aside, instead of deleting it, if it must not serve but may hold writes that the cluster lacks."
-                    + " The cluster is degraded until the replica is discarded."
+                    + " The cluster is degraded until the replica is discarded. Discard it only after you have written again what its shard lacks."
         },
         footer = "  quorate salvage list",
-        subcommands = {SalvageCommand.ListAll.class, SalvageCommand.Read.class, SalvageCommand.Discard.class})
+        subcommands = {
+            SalvageCommand.ListAll.class,
+            SalvageCommand.Read.class,
+            SalvageRebuildCommand.class,
+            SalvageCommand.Discard.class
+        })
 public final class SalvageCommand extends CommandGroup {
     /** The options that choose a source. */
     abstract static class OnSource implements Runnable {
@@ -86,12 +91,15 @@ public final class SalvageCommand extends CommandGroup {
         void run(SalvageSource source, Output out) {
             List<SetAsideReplica> all = source.list();
             String text = all.stream().map(ListAll::describe).collect(Collectors.joining());
-            out.print(
-                    Map.of("replicas", all),
-                    all.isEmpty()
-                            ? "no replica is set aside"
-                            : text
-                                    + "save each with 'quorate salvage read ID --save FILE', then run 'quorate salvage discard ID'");
+            out.print(Map.of("replicas", all), all.isEmpty() ? "no replica is set aside" : text + advice(all));
+        }
+
+        /** Each may be the last copy of a write, so this never advises deleting one. */
+        private static String advice(List<SetAsideReplica> all) {
+            return "save each with 'quorate salvage read ID --save FILE', and write again what its shard lacks; "
+                    + (all.stream().allMatch(replica -> replica.unread().isEmpty())
+                            ? "keep it until then (see 'quorate salvage --help')"
+                            : "keep those that cannot be read completely, unless the shard or other copies have what they skip");
         }
 
         private static String describe(SetAsideReplica replica) {
@@ -106,7 +114,7 @@ public final class SalvageCommand extends CommandGroup {
                     replica.reason()
                             + (replica.unread().isEmpty()
                                     ? ""
-                                    : "; the rest of its log cannot be read: " + replica.unread()));
+                                    : "; it cannot be read completely: " + replica.unread()));
         }
     }
 
@@ -116,7 +124,7 @@ public final class SalvageCommand extends CommandGroup {
                 "Saves the writes of a set-aside replica to a new file.",
                 "",
                 "For a Raft or Paxos replica, the file has a line of JSON for each key of its state, and then one for each entry after its"
-                        + " last checkpoint. For a gossip replica, it is an export that 'quorate kv load' reads.",
+                        + " last checkpoint. For a gossip replica, it is an export that 'quorate kv load' reads. Damaged entries are skipped.",
                 "",
                 "Exits with 7 if a part of the replica's log could not be read."
             },
@@ -144,7 +152,7 @@ public final class SalvageCommand extends CommandGroup {
             if (!replica.unread().isEmpty()) {
                 throw new CommandFailure(
                         ExitCode.PARTLY,
-                        saved + ", but without the end of its log: " + replica.unread()
+                        saved + ", but not completely: " + replica.unread()
                                 + "; read the shard's other set-aside replicas too");
             }
             out.print(Map.of("replica", replica, "file", file.toString()), saved);

@@ -137,7 +137,8 @@ public record ShardRemains(
                 && (!hasGrown || hasMajority());
     }
 
-    private boolean hasMajority() {
+    /** Returns true if the replicas that are not damaged include a majority of the voters. */
+    public boolean hasMajority() {
         Set<PeerId> present = current().stream().map(SurvivingReplica::peer).collect(Collectors.toSet());
         return found().generation().equals(latest().generation())
                 && bestInformed()
@@ -167,6 +168,11 @@ public record ShardRemains(
                 .filter(member -> member.id().equals(peer))
                 .map(Peer::role)
                 .findFirst();
+    }
+
+    /** Plans the next generation with a source that the caller has chosen. */
+    public ShardRecovery rebuildFrom(PeerId source, Map<PeerId, String> survivors) {
+        return rebuild(next(source, survivors), survivors);
     }
 
     private ShardDescriptor next(PeerId source, Map<PeerId, String> survivors) {

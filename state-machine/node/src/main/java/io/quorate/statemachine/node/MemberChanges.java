@@ -406,7 +406,8 @@ final class MemberChanges {
                     "another caller added node " + node + " to shard " + shard
                             + " while it was being removed; it is a member and keeps its data");
         }
-        ShardOps.Close close = new ShardOps.Close(descriptorOf(before), Optional.of(after.committedIndex()));
+        ShardOps.Close close =
+                new ShardOps.Close(descriptorOf(before).withPeers(after.peers()), Optional.of(after.committedIndex()));
         forget(shard, close, member(before, node).orElse(known));
         return condition.expected().without(node);
     }

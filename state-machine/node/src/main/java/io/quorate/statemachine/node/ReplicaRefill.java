@@ -11,8 +11,10 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.DamagedReplicas;
+import io.quorate.statemachine.shard.lifecycle.DeletionProofs;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -65,6 +67,7 @@ final class ReplicaRefill {
         if (self.isEmpty()) {
             return retire(name);
         }
+        String why = "the damaged replica may hold writes that reached no other";
         if (shard.consensus().isMultiMaster()) {
             refillGossip(shard, members, self.get(), refill);
         } else {
@@ -73,12 +76,13 @@ final class ReplicaRefill {
             }
             changes.admit(asFound(changes.members(name)), self.get());
             changes.noteMembers(name, calls.deadline());
-            discardCopies(shard);
+            why = discardCoveredCopies(shard.withPeers(List.copyOf(members.peers())))
+                    .orElse(why);
         }
         local.end(name);
         return local.copiesOf(shard).isEmpty()
                 ? "refilled"
-                : "refilled; the damaged replica may hold writes that reached no other, so it is kept (see 'quorate salvage list')";
+                : "refilled; " + why + ", so it is kept (see 'quorate salvage list')";
     }
 
     private Optional<ShardDescriptor> recorded(ShardId name) {
@@ -106,7 +110,7 @@ final class ReplicaRefill {
         return "the node is no longer a member, so it was not refilled (see 'quorate salvage list')";
     }
 
-    /** The files are touched only after the others have committed the removal, which proves that they have every committed entry. */
+    /** The files are touched only after the others have committed the removal, so that no majority counts on them. */
     private void leave(ShardDescriptor shard, ShardMembers members, Peer self) throws IOException {
         ShardId name = shard.shard();
         List<NodeId> sound = soundVoters(members);
@@ -122,7 +126,7 @@ final class ReplicaRefill {
         local.begin(name);
         changes.takeOut(asFound(members), self);
         progress.accept("setting the replica of " + name + " aside");
-        local.clear(shard, true);
+        local.clear(shard, Optional.empty());
     }
 
     private void refillGossip(ShardDescriptor shard, ShardMembers members, Peer self, boolean refill)
@@ -134,7 +138,7 @@ final class ReplicaRefill {
             boolean handedOver = node.shards().find(shard.shard()).orElse(null) instanceof MultiMasterReplica running
                     && running.descriptor().groupId().equals(shard.groupId())
                     && roster.tryHandOver(self, running.group().joinedVersion());
-            local.clear(shard, !handedOver);
+            local.clear(shard, handedOver ? Optional.of(Warrant.handedOver()) : Optional.empty());
             roster.renew(self, handedOver || !local.copiesOf(shard).isEmpty());
         }
         roster.add(self);
@@ -167,13 +171,24 @@ final class ReplicaRefill {
         }
     }
 
-    /** The report goes first, so that a crash leaves none without its copy, and again afterwards, in case it was repeated in between. */
-    private void discardCopies(ShardDescriptor shard) throws IOException {
+    /**
+     * Returns why a copy stays, if one does. The report goes first, so that a crash leaves none without its copy, and again afterwards, in
+     * case it was repeated in between.
+     */
+    private Optional<String> discardCoveredCopies(ShardDescriptor shard) throws IOException {
+        Optional<String> why = Optional.empty();
         for (String id : local.copiesOf(shard)) {
+            DeletionProofs.Outcome proof = node.shards().proofs().ofCopy(shard, id);
+            if (proof.warrant().isEmpty()) {
+                why = Optional.of("the damaged replica is set aside as " + id + ", and "
+                        + proof.coverage().describe());
+                continue;
+            }
             SalvageOperations.Request report = new SalvageOperations.Request(id, 0);
             calls.onMetadata(SalvageOperations.FORGET, report);
-            kept.discard(id);
+            kept.discard(id, proof.warrant().get());
             calls.onMetadata(SalvageOperations.FORGET, report);
         }
+        return why;
     }
 }

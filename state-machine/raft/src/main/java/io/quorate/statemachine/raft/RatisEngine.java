@@ -36,6 +36,7 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -293,7 +294,12 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public ClosedGroup closed(ShardDescriptor shard) {
-        return new ClosedRaftLog(directory.of(shard.groupId()), directory.maxEntryBytes());
+        return new ClosedRaftLog(directory.of(shard.groupId()).resolve("current"), directory.maxEntryBytes());
+    }
+
+    @Override
+    public Optional<ClosedGroup.Ordered> storedIn(ShardDescriptor shard, Path files) {
+        return Optional.of(new ClosedRaftLog(files, directory.maxEntryBytes()));
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.replica;
 
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
 import java.util.List;
 import java.util.Optional;
 
@@ -19,6 +21,11 @@ public record LogChain(long after, long through, List<LogRun> runs) {
         runs = List.copyOf(runs);
     }
 
+    /** Returns the chain that knows only one run. */
+    public static LogChain of(LogRun run) {
+        return new LogChain(run.first() - 1, run.last(), List.of(run));
+    }
+
     public Optional<LogRun> newest() {
         return runs.isEmpty() ? Optional.empty() : Optional.of(runs.get(runs.size() - 1));
     }
@@ -33,6 +40,15 @@ public record LogChain(long after, long through, List<LogRun> runs) {
     /** Returns true if the two chains are certainly from different logs. */
     public boolean contradicts(LogChain other) {
         return other.runs.stream().anyMatch(this::contradicts) || runs.stream().anyMatch(other::contradicts);
+    }
+
+    /** Writes the components in their order. */
+    public static Encoder write(Encoder out, LogChain chain) {
+        return out.number(chain.after).number(chain.through).list(chain.runs, LogRun::write);
+    }
+
+    public static LogChain read(Decoder in) {
+        return new LogChain(in.number(), in.number(), in.list(LogRun::read));
     }
 
     private boolean lacksBatchAt(long index) {

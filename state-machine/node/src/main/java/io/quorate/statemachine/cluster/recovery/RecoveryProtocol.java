@@ -11,12 +11,15 @@ import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.shard.lifecycle.ReplicaRecovery.MergedChain;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.recovery.CombinedLog;
+import io.quorate.wal.recovery.ReadableLog;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -27,6 +30,10 @@ public final class RecoveryProtocol {
     /** Answers with a {@link NodeInventory}. */
     public static final AdminOperation<Survey, NodeInventory> INVENTORY =
             read("recovery.inventory", Survey.class, NodeInventory.class, Access.OPERATOR);
+
+    /** Describes what can be read of a replica, even if it is damaged. */
+    public static final AdminOperation<Reading, Readable> READ =
+            read("recovery.read", Reading.class, Readable.class, Access.OPERATOR);
 
     /** Fences the lost peers, and stores a {@link RecoveryIntent}. */
     public static final AdminOperation<Declaration, Empty> DECLARE =
@@ -69,15 +76,42 @@ public final class RecoveryProtocol {
             Optional<PeerId> peer)
             implements Addressed {}
 
-    /** @param others the addresses of the other surviving logs */
-    public record Step(@OrEmpty String run, ShardDescriptor next, Optional<List<String>> others, Optional<PeerId> peer)
-            implements Addressed {}
+    public record Reading(ShardDescriptor shard, Optional<PeerId> peer) implements Addressed {}
 
-    public record Sealed(Optional<Lsn> lsn, Optional<Long> index, Optional<Long> unused) {}
+    public record Readable(Optional<ReadableLog> log) {}
+
+    /**
+     * @param others the addresses of the other surviving logs
+     * @param combined what to apply instead of merging those logs; its pieces name addresses
+     */
+    public record Step(
+            @OrEmpty String run,
+            ShardDescriptor next,
+            Optional<List<String>> others,
+            Optional<PeerId> peer,
+            Optional<CombinedLog> combined)
+            implements Addressed {
+
+        public Step(String run, ShardDescriptor next, Optional<List<String>> others, Optional<PeerId> peer) {
+            this(run, next, others, peer, Optional.empty());
+        }
+    }
+
+    public record Sealed(Optional<Lsn> lsn, Optional<Long> index, Optional<Long> unused, Optional<MergedChain> chain) {}
 
     /** @param lsn required, because a default of zero would set all chunks aside */
-    public record SetAside(@JsonUnwrapped Step step, @OrNull Optional<Long> index, Long lsn, Optional<Boolean> merged)
+    public record SetAside(
+            @JsonUnwrapped Step step,
+            @OrNull Optional<Long> index,
+            Long lsn,
+            Optional<Boolean> merged,
+            Optional<MergedChain> chain)
             implements Addressed {
+
+        public SetAside(Step step, Optional<Long> index, Long lsn, Optional<Boolean> merged) {
+            this(step, index, lsn, merged, Optional.empty());
+        }
+
         @Override
         public Optional<PeerId> peer() {
             return step.peer();

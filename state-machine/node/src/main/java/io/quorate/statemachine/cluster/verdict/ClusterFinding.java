@@ -55,7 +55,8 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         STALE_STATE(Severity.WARNING, "If it lasts, follow the message, and keep the node's data directory."),
         REPLICA_DAMAGED(Severity.WARNING, "Run 'quorate repair', and check the node's disk."),
         REPLICA_DIVERGED(Severity.WARNING, "Run 'quorate verify', then rebuild the replica that differs."),
-        REPLICA_SET_ASIDE(Severity.WARNING, "Save its writes with 'quorate salvage read', then discard it."),
+        REPLICA_SET_ASIDE(
+                Severity.WARNING, "Save its writes with 'quorate salvage read', and write again what the shard lacks."),
         REPLICA_MISSING(Severity.WARNING, "If it lasts, remove the member and add it again."),
         REPLICA_UNOPENED(Severity.WARNING, "Remove the cause on that node."),
         REPLICA_PROBLEM(Severity.WARNING, "Read the node's log, and check its disk and network."),

@@ -170,7 +170,7 @@ public final class NodeOperations implements AdminHandler {
         serve(ShardOps.CHECK_ENGINE, this::checkEngine);
         serve(ShardOps.OPEN, this::openShard);
         serve(ShardOps.LEAD, this::leadShard);
-        add(ShardOps.CLOSE, (request, call) -> closeShard(request.descriptor(), request.absentAt(), call));
+        add(ShardOps.CLOSE, (request, call) -> closeShard(request, call));
         serve(ShardOps.PRELOAD, request -> preloads.begin(shardsOfMeant(request.peer()), request));
         serve(ShardOps.POLL_PRELOAD, preloads::look);
         serve(ShardOps.SEAL_PRELOAD, load -> PreloadOperations.seal(shardsOfMeant(load.peer()), load.descriptor()));
@@ -185,7 +185,9 @@ public final class NodeOperations implements AdminHandler {
         add(MemberOps.HAND_OVER, (request, call) -> await("handover", replicas.handOver(request, timeout(call))));
         add(
                 MemberOps.DROP,
-                (drop, call) -> replicas.drop(drop, () -> closeShard(drop.descriptor(), Optional.empty(), call)));
+                (drop, call) -> replicas.drop(
+                        drop,
+                        warrant -> remove(drop.descriptor(), call, () -> shards().remove(drop.descriptor(), warrant))));
     }
 
     private void serveLogs(StandbyShippers shippers) {
@@ -478,7 +480,7 @@ public final class NodeOperations implements AdminHandler {
                 .filter(found -> found.groupId().equals(wanted.groupId()))
                 .filter(found -> found.consensus().equals(Consensus.RAFT));
         if (stray.isPresent() && !wanted.consensus().equals(Consensus.RAFT)) {
-            shards().remove(stray.get());
+            shards().remove(stray.get(), Optional.empty());
         }
     }
 
@@ -517,14 +519,36 @@ public final class NodeOperations implements AdminHandler {
         return new ShardOps.Campaign(descriptor.shard());
     }
 
-    /** A descriptor: a later life of the shard stays. */
-    private ShardOps.Closed closeShard(ShardDescriptor descriptor, Optional<Long> absentAt, JsonNode call) {
+    /** A later generation of the shard stays. Only the removal of the whole shard, and the command of release 0.1, send no index. */
+    private ShardOps.Closed closeShard(ShardOps.Close request, JsonNode call) {
+        ShardDescriptor shard = request.descriptor();
+        return remove(shard, call, () -> {
+            if (request.absentAt().isEmpty()) {
+                shards().remove(shard);
+                return;
+            }
+            long absentAt = request.absentAt().get();
+            if (shards().find(shard.shard())
+                            .filter(replica -> isReadmitted(replica, absentAt))
+                            .isPresent()
+                    || !shards().proofs().release(shard, absentAt)) {
+                throw new AdminException(
+                        AdminProtocol.MEMBERS_CHANGED,
+                        "node " + node.identity().node() + " has been added to shard " + shard.shard() + " again");
+            }
+        });
+    }
+
+    private interface Removal {
+        void run() throws IOException;
+    }
+
+    private ShardOps.Closed remove(ShardDescriptor descriptor, JsonNode call, Removal removal) {
         AdminRecipient.checkUnambiguous(call, shards().addresses().nodesAt(node.address()));
         ShardId shard = descriptor.shard();
         node.lineage().ifPresent(lineage -> shards().find(shard).ifPresent(lineage::record));
-        absentAt.ifPresent(index -> shards().find(shard).ifPresent(replica -> checkNotReadmitted(replica, index)));
         try {
-            shards().remove(descriptor);
+            removal.run();
         } catch (IOException e) {
             throw new AdminException("FAILED", "shard " + shard + " cannot be removed: " + NodeProblems.describe(e), e);
         }
@@ -533,15 +557,10 @@ public final class NodeOperations implements AdminHandler {
     }
 
     /** A replica that is a member by a configuration after its removal has been added again, and its data is needed. */
-    private static void checkNotReadmitted(HostedShard replica, long absentAt) {
+    private static boolean isReadmitted(HostedShard replica, long absentAt) {
         LogStatus status = replica.status();
-        if (status.appliedIndex() > absentAt
-                && status.peers().stream().anyMatch(peer -> peer.id().equals(status.self()))) {
-            throw new AdminException(
-                    AdminProtocol.MEMBERS_CHANGED,
-                    "node " + status.self().node() + " has been added to shard "
-                            + replica.descriptor().shard() + " again");
-        }
+        return status.appliedIndex() > absentAt
+                && status.peers().stream().anyMatch(peer -> peer.id().equals(status.self()));
     }
 
     private Peer putPeer(HostedShard shard, MemberOps.Put request, Duration timeout) {

@@ -74,6 +74,7 @@ public final class RecoveryOperations implements NodeModule {
                 || !node.shards().all().isEmpty();
         settledAtNanos = System.nanoTime() + (restarted ? SETTLING.toNanos() : 0);
         serve(RecoveryProtocol.INVENTORY, this::inventory);
+        serve(RecoveryProtocol.READ, request -> new RecoveryProtocol.Readable(replicas.describe(request.shard())));
         serve(RecoveryProtocol.DECLARE, this::declare);
         serve(RecoveryProtocol.SEAL, this::seal);
         serve(RecoveryProtocol.SET_ASIDE, this::setAside);
@@ -241,14 +242,20 @@ public final class RecoveryOperations implements NodeModule {
     }
 
     private synchronized RecoveryProtocol.Sealed seal(RecoveryProtocol.Step request) throws IOException {
-        var state = replicas.seal(toBootstrap(request), request.others().orElse(List.of()));
+        ShardDescriptor next = toBootstrap(request);
+        var state = replicas.seal(next, request.others().orElse(List.of()), request.combined());
         return new RecoveryProtocol.Sealed(
-                state.map(it -> it.last()), state.map(it -> it.index()), state.map(it -> it.unusedEntries()));
+                state.map(it -> it.last()),
+                state.map(it -> it.index()),
+                state.map(it -> it.unusedEntries()),
+                state.flatMap(it -> replicas.mergedChain(next)));
     }
 
     private synchronized RecoveryProtocol.Files setAside(RecoveryProtocol.SetAside request) throws IOException {
         ShardDescriptor next = declared(request.step(), source -> true);
-        if (request.merged().orElse(true)) {
+        if (request.chain().isPresent()) {
+            replicas.noteMerged(next, request.chain().get());
+        } else if (request.merged().orElse(true)) {
             replicas.noteMerged(next, request.index().map(OptionalLong::of).orElse(OptionalLong.empty()));
         }
         return new RecoveryProtocol.Files(

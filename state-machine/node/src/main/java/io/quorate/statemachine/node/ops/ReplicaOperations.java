@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** A node's part in changing the replicas of a gossip shard. The lock keeps a replica from being added between a check and a deletion. */
 final class ReplicaOperations {
@@ -47,7 +47,7 @@ final class ReplicaOperations {
     }
 
     /** Deletes a removed replica once a member has its writes. If that cannot be confirmed, the replica is set aside. */
-    synchronized ShardOps.Closed drop(MemberOps.Drop request, Supplier<ShardOps.Closed> close) {
+    synchronized ShardOps.Closed drop(MemberOps.Drop request, Function<Optional<Warrant>, ShardOps.Closed> close) {
         ShardDescriptor shard = request.descriptor();
         Optional<MultiMasterGroup> group =
                 find(request.peer(), shard.shard(), shard.generation().value());
@@ -68,7 +68,7 @@ final class ReplicaOperations {
                 throw new UncheckedIOException("the removed replica cannot be set aside: " + e.getMessage(), e);
             }
         }
-        return close.get();
+        return close.apply(unconfirmed.isEmpty() ? Optional.of(Warrant.handedOver()) : Optional.empty());
     }
 
     /** Returns why the replica may still have the only copy of a write. The command of release 0.2 sends no roster. */

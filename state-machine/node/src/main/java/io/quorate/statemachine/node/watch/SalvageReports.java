@@ -8,6 +8,7 @@ import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ClusterId;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +30,9 @@ public final class SalvageReports {
     private final String address;
     private final List<String> seeds;
     private final Optional<TlsFiles> tls;
+    private final Set<String> contacts = new TreeSet<>();
     private Set<String> tried = Set.of();
+    private final Set<String> reported = new HashSet<>();
     private long dueNanos;
 
     public SalvageReports(SetAsideDirectory directory, String address, List<String> seeds, Optional<TlsFiles> tls) {
@@ -39,20 +42,29 @@ public final class SalvageReports {
         this.tls = tls;
     }
 
-    /** Sends the reports if one is new, or if they are due again. */
+    /** Sends the reports if one is new, or if they are due again, and withdraws those of discarded replicas. */
     public void poll(ClusterId cluster) {
         Set<String> ids = Set.copyOf(directory.ids());
-        if (ids.isEmpty() || tried.containsAll(ids) && System.nanoTime() - dueNanos < 0) {
+        if (ids.isEmpty() && reported.isEmpty() || tried.equals(ids) && System.nanoTime() - dueNanos < 0) {
             return;
         }
         tried = ids;
         List<SetAsideDirectory.Manifest> manifests = directory.manifests();
-        Set<String> contacts = new TreeSet<>(seeds);
+        if (!manifests.isEmpty()) {
+            contacts.clear();
+        }
+        contacts.addAll(seeds);
         contacts.add(address);
         manifests.forEach(manifest -> contacts.addAll(manifest.contacts()));
         try (ClusterCalls calls = new ClusterCalls(List.copyOf(contacts), tls, TIMEOUT, TIMEOUT, log::debug)) {
             calls.binding().bind(cluster);
             manifests.forEach(manifest -> report(calls, manifest.replica()));
+            for (String id : List.copyOf(reported)) {
+                if (!directory.holds(id)) {
+                    calls.onMetadata(SalvageOperations.FORGET, new SalvageOperations.Request(id, 0));
+                    reported.remove(id);
+                }
+            }
             dueNanos = System.nanoTime() + REPEAT.toNanos();
         } catch (AdminException e) {
             log.info("[{}] cannot report its set-aside replicas to the cluster yet: {}", address, e.getMessage());
@@ -61,9 +73,7 @@ public final class SalvageReports {
     }
 
     private void report(ClusterCalls calls, SetAsideReplica replica) {
+        reported.add(replica.id());
         calls.onMetadata(SalvageOperations.REPORT, new SalvageOperations.Report(replica, address));
-        if (!directory.holds(replica.id())) { // It was discarded while the report was on its way.
-            calls.onMetadata(SalvageOperations.FORGET, new SalvageOperations.Request(replica.id(), 0));
-        }
     }
 }

@@ -17,16 +17,16 @@ import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /** Reads the segment files of a closed Raft group, before and after any damage. */
-public record ClosedRaftLog(Path group, int maxEntryBytes) implements ClosedGroup.Ordered {
+public record ClosedRaftLog(Path current, int maxEntryBytes) implements ClosedGroup.Ordered {
 
     @Override
     public void copyTo(Path target) throws IOException {
-        LinkedTrees.link(group.resolve("current"), target);
+        LinkedTrees.link(current, target);
     }
 
     @Override
     public void replay(long afterIndex, LogSalvage.Entries into) throws IOException {
-        Path current = group.resolve("current");
+
         List<String> foreign = new ArrayList<>();
         List<SegmentName> segments = segmentsIn(current, foreign);
         long reached = afterIndex;

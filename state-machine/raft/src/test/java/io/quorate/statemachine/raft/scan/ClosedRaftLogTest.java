@@ -48,7 +48,7 @@ class ClosedRaftLogTest {
 
     private ClosedRaftLog log(String file, byte[] content) throws IOException {
         Files.write(group.resolve("current").resolve(file), content);
-        return new ClosedRaftLog(group, 1 << 20);
+        return new ClosedRaftLog(group.resolve("current"), 1 << 20);
     }
 
     private String read(String file, byte[] content, long afterIndex) throws IOException {

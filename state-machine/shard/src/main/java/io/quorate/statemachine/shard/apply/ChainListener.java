@@ -24,4 +24,9 @@ public interface ChainListener extends LogGuard {
     }
 
     default void close() {}
+
+    /** Returns the chain that was published last. */
+    default LogChain chain() {
+        return LogChain.EMPTY;
+    }
 }

@@ -158,6 +158,11 @@ final class ComparedLog implements ChainListener {
                 + " It may hold acknowledged writes that the shard lacks");
     }
 
+    @Override
+    public LogChain chain() {
+        return chain;
+    }
+
     boolean isOpen() {
         return group.status() != ConsensusGroup.Status.CLOSED && !replica.isStopped();
     }

@@ -158,6 +158,19 @@ final class LogExchange {
                 .join();
     }
 
+    /** Returns the chain of this node's replica, if that is open. */
+    Optional<LogChain> ownChain(UUID group) {
+        return Optional.ofNullable(logs.get(group)).filter(ComparedLog::isOpen).map(ComparedLog::chain);
+    }
+
+    /** Asks a peer for the chain of its open replica. The result never fails. */
+    CompletableFuture<Optional<LogChain>> askChain(UUID group, Peer peer, Optional<LogChain> ifUnsupported) {
+        return CompletableFuture.completedFuture(LogReport.beforeOpening(group, Optional.empty()))
+                .thenCompose(report -> ask(peer.id(), new Outgoing(peer.address(), List.of(report))))
+                .thenApply(answers -> Optional.ofNullable(answers.get(group)).map(LogReport::chain))
+                .exceptionally(failure -> ifUnsupported.filter(chain -> CompareCalls.isUnsupported(failure)));
+    }
+
     Bytes answer(CompareCalls.Request request) {
         List<LogReport> answers = new ArrayList<>();
         for (LogReport report : decode(request.body())) {

@@ -38,8 +38,7 @@ record LogReport(
     }
 
     static void write(Encoder out, LogReport report) {
-        out.uuid(report.group).number(report.chain.after()).number(report.chain.through());
-        out.list(report.chain.runs(), LogRun::write).list(report.extra, LogRun::write);
+        LogChain.write(out.uuid(report.group), report.chain).list(report.extra, LogRun::write);
         out.number(report.logEnd)
                 .number(report.held)
                 .number(report.receiverHeld)
@@ -49,7 +48,7 @@ record LogReport(
     static LogReport read(Decoder in) {
         return new LogReport(
                 in.uuid(),
-                new LogChain(in.number(), in.number(), in.list(LogRun::read)),
+                LogChain.read(in),
                 in.list(LogRun::read),
                 in.number(),
                 in.number(),

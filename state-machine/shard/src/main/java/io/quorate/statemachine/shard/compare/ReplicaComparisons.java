@@ -4,6 +4,8 @@ import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
+import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.replica.LogRun;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.StatePins;
@@ -137,6 +139,25 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public static void deleteFiles(Path directory, UUID group) throws IOException {
         Files.deleteIfExists(disputeFile(directory, group));
         Files.deleteIfExists(markFile(directory, group));
+    }
+
+    /** Returns the newest run that a closed replica is known to have applied. */
+    public static Optional<LogRun> lastApplied(Path directory, UUID group) {
+        return new AppliedMark(markFile(directory, group)).read();
+    }
+
+    /** Returns the chain of this node's replica, if that is open. */
+    public Optional<LogChain> chainOf(UUID group) {
+        return logs.ownChain(group);
+    }
+
+    /**
+     * Completes with the chain of a peer's open replica, and with nothing if there is none or the peer does not answer.
+     *
+     * @param ifUnsupported the result if the peer's release keeps no chains
+     */
+    public CompletableFuture<Optional<LogChain>> chainOf(UUID group, Peer peer, Optional<LogChain> ifUnsupported) {
+        return logs.askChain(group, peer, ifUnsupported);
     }
 
     /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */

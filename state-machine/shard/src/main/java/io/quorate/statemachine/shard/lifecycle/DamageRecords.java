@@ -91,6 +91,10 @@ final class DamageRecords {
         return !orphans.isEmpty();
     }
 
+    boolean hasUnreadable() {
+        return !unreadable.isEmpty();
+    }
+
     boolean lacksFile(ShardDescriptor shard) {
         return isOrphan(shard.groupId()) || unreadable.containsKey(shard.shard().value());
     }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.authority.ShardFact;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -98,7 +99,8 @@ public final class DamagedReplicas {
                 Optional<String> leaving = damage.leaving(shard);
                 if (leaving.isPresent()) {
                     lives.setAside(shard, leaving.get());
-                } else if (!copied.contains(shard.groupId()) && copiesOf(shard).isEmpty()) {
+                } else if (!copied.contains(shard.groupId())
+                        && copiesOf(shard).stream().allMatch(kept::isDetached)) {
                     lives.copyDamaged(shard);
                 }
                 copied.add(shard.groupId());
@@ -136,9 +138,9 @@ public final class DamagedReplicas {
     /**
      * Takes a member's replica off this node, which then needs a {@link VoteFloor} to join again.
      *
-     * @param keepCopy false only if another replica is known to have all its writes
+     * @param warrant without one, the replica is set aside
      */
-    public void clear(ShardDescriptor shard, boolean keepCopy) throws IOException {
+    public void clear(ShardDescriptor shard, Optional<Warrant> warrant) throws IOException {
         synchronized (lives) {
             checkOpen();
             for (ShardFile file : lives.lives(shard.shard())) {
@@ -146,16 +148,22 @@ public final class DamagedReplicas {
                 if (stored.generation().compareTo(shard.generation()) > 0) {
                     throw new IOException("shard " + shard.shard() + " has a later generation by now");
                 }
-                if (keepCopy) {
+                if (warrant.isEmpty() || !stored.generation().equals(shard.generation())) {
                     lives.setAside(stored, damage.reasonToRefill(stored).orElse("a repair has replaced it"));
                 } else {
-                    lives.remove(file);
+                    lives.remove(file, warrant.get());
                 }
             }
             if (!shard.consensus().isMultiMaster()) {
                 lives.note(new ShardFile(shard, ShardFile.State.REMOVED, false, Optional.of(PastVotes.LOST)));
             }
         }
+    }
+
+    /** @deprecated it always keeps a copy, because a deletion needs a {@link Warrant} */
+    @Deprecated
+    public void clear(ShardDescriptor shard, boolean keepCopy) throws IOException {
+        clear(shard, Optional.empty());
     }
 
     /** Sets a damaged replica aside that the cluster no longer expects here. */
@@ -173,12 +181,19 @@ public final class DamagedReplicas {
         }
     }
 
-    /** Ends a repair. The remains of a shared log go with the last one, since each copy has links to them. */
+    /** Ends a repair. */
     public void end(ShardId shard) throws IOException {
         synchronized (lives) {
             checkOpen();
             damage.endRepair(shard);
-            if (damage.closedGroups().isEmpty()) {
+            dropSharedRemains();
+        }
+    }
+
+    /** Deletes the remains of a shared log once no replica is left that they could belong to. Each copy has links to them. */
+    void dropSharedRemains() throws IOException {
+        synchronized (lives) {
+            if (damage.closedGroups().isEmpty() && !damage.hasUnreadable()) {
                 for (String engine : host.engines()) {
                     DurableFiles.deleteTree(host.directory().damagedEngine(engine));
                 }
@@ -198,7 +213,11 @@ public final class DamagedReplicas {
             if (!hasLostVotes(shard)) {
                 return;
             }
-            lives.remove(lives.file(shard.groupId()));
+            ShardFile file = lives.file(shard.groupId());
+            if (file.isStored()) {
+                lives.setAside(file.descriptor(), "it had lost its votes");
+            }
+            lives.finishRemoval(lives.file(shard.groupId()));
             Optional<PastVotes> votes = Optional.empty();
             if (lives.engine(shard) instanceof PortEngine) {
                 votes = Optional.of(

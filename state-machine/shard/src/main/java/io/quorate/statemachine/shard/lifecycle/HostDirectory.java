@@ -156,6 +156,10 @@ final class HostDirectory {
 
     /** Deletes all of a shard but its file, which says so last: a crash in between is resumed. */
     ShardFile delete(ShardFile file, ConsensusEngine engine) throws IOException {
+        if (file.state() != ShardFile.State.REMOVING) {
+            throw new IllegalStateException("shard " + file.descriptor().shard() + " is " + file.state()
+                    + ", so no warrant for its deletion is recorded");
+        }
         UUID group = file.descriptor().groupId();
         engine.delete(group);
         if (Files.exists(checkpoints(group).getParent())) { // also if an earlier attempt deleted, but did not sync

@@ -1,16 +1,24 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.replica.HeldWrites;
+import io.quorate.statemachine.replica.HeldWritesReader;
+import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.salvage.ReplicaCopy;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
-import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
-import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.LinkedTrees;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.recovery.LogGap;
 import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -20,40 +28,92 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the data of a replica that is about to be deleted although the cluster may lack some of its writes.
+ * Reads and keeps the data of a closed replica, of which the cluster may lack some writes.
  *
  * @param contacts the addresses of the nodes that this one knows
  */
 record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<String>> contacts) {
+
     private static final Logger log = LoggerFactory.getLogger(LastCopies.class);
 
-    /** Returns true if a recovery has merged the replica's whole log into a later generation. That cannot be told of a closed replica. */
-    boolean isMergedInto(ShardReplica replica, Generation later) throws IOException {
-        return replica.group().status() != ConsensusGroup.Status.CLOSED
-                && new MergedLogs(settings.dataDirectory())
-                        .covers(
-                                replica.descriptor().groupId(),
-                                later,
-                                replica.group().salvage().extent());
+    SetAsideDirectory kept() {
+        return new SetAsideDirectory(settings.dataDirectory().toAbsolutePath().normalize());
     }
 
-    /** Copies a closed replica durably. The caller may delete it only if this returns. */
+    /** Returns what is left of a closed replica's log. */
+    ClosedGroup logOf(ShardDescriptor shard, ConsensusEngine engine) throws IOException {
+        if (engine.holds(shard.groupId()) || shard.consensus().isMultiMaster()) {
+            return engine.closed(shard);
+        }
+        Path remains = directory.damagedEngine(shard.consensus().engine());
+        return engine.storedIn(shard, remains).orElseGet(() -> new LostLog(remains));
+    }
+
+    /**
+     * Reads what a closed Raft or Paxos replica holds, from the part of its log that it is not known to have applied.
+     *
+     * @param running its chain, if it was open until now
+     */
+    HeldWrites heldBy(ShardDescriptor shard, ConsensusEngine engine, Optional<LogChain> running) throws IOException {
+        LogChain marked = ReplicaComparisons.lastApplied(directory.shardFiles(), shard.groupId())
+                .map(LogChain::of)
+                .orElse(LogChain.EMPTY);
+        HeldWritesReader reader =
+                new HeldWritesReader(running.orElse(marked), newestIn(directory.checkpointsOf(shard)));
+        try {
+            ((ClosedGroup.Ordered) logOf(shard, engine)).replay(reader.start(), reader);
+        } catch (IOException e) {
+            if (DiskErrors.isDiskFull(e)) {
+                throw e;
+            }
+            log.warn("[{}/{}] its closed log cannot be read: {}", settings.self(), shard.shard(), e.toString());
+            reader.skipped(new LogGap(LogGap.Kind.DAMAGED, 0, LogGap.UNKNOWN, e.toString(), Bytes.EMPTY));
+        }
+        return running.isPresent() ? reader.result().with(marked) : reader.result();
+    }
+
+    /** Returns what a set-aside copy holds; empty if that cannot be told. Release 0.3 has stored no record of it, so its log is read. */
+    Optional<HeldWrites> heldByCopy(ShardDescriptor shard, ConsensusEngine engine, String id) throws IOException {
+        Optional<HeldWrites> recorded = kept().heldBy(id);
+        Path originals = kept().originalsOf(id);
+        Optional<ClosedGroup.Ordered> stored = engine.storedIn(shard, originals.resolve("log"));
+        if (recorded.isPresent() || stored.isEmpty()) {
+            return recorded;
+        }
+        try {
+            HeldWritesReader reader = new HeldWritesReader(LogChain.EMPTY, newestIn(originals.resolve("checkpoints")));
+            stored.get().replay(reader.start(), reader);
+            return Optional.of(reader.result()).filter(held -> reader.accountsForCheckpoint());
+        } catch (IOException | CorruptFormatException e) {
+            log.warn("[{}] the log of the copy {} cannot be read: {}", settings.self(), id, e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<HeldWrites.Place> newestIn(Path checkpoints) throws IOException {
+        return new CheckpointStorage(checkpoints)
+                .newest()
+                .map(newest -> new HeldWrites.Place(newest.epoch(), newest.index()));
+    }
+
+    /** Copies a closed replica durably; empty if it holds no write. The caller may delete it only if this returns. */
     Optional<SetAsideReplica> keep(ShardDescriptor shard, ConsensusEngine engine, String reason) throws IOException {
         UUID group = shard.groupId();
-        ClosedGroup stored = engine.holds(group) || shard.consensus().isMultiMaster()
-                ? engine.closed(shard)
-                : new LostLog(directory.damagedEngine(shard.consensus().engine()));
         ReplicaCopy.Parts parts = new ReplicaCopy.Parts(
-                shard, stored, directory.checkpointsOf(shard), directory.committed(group), directory.marks(group));
+                shard,
+                logOf(shard, engine),
+                directory.checkpointsOf(shard),
+                directory.committed(group),
+                directory.marks(group));
         ReplicaCopy copy = new ReplicaCopy(
                 parts, settings.stores(), settings.applications().apply(shard.application()));
-        Optional<SetAsideReplica> kept = (reason.startsWith(SetAsideReplica.DAMAGED) ? copy.damaged() : copy)
-                .to(
-                        new SetAsideDirectory(
-                                settings.dataDirectory().toAbsolutePath().normalize()),
-                        settings.self(),
-                        reason,
-                        contacts.get());
+        if (reason.startsWith(SetAsideReplica.DAMAGED) || !engine.holds(group)) {
+            copy.damaged();
+            if (parts.log() instanceof ClosedGroup.Ordered) {
+                copy.holding(heldBy(shard, engine, Optional.empty()));
+            }
+        }
+        Optional<SetAsideReplica> kept = copy.to(kept(), settings.self(), reason, contacts.get());
         kept.ifPresent(replica -> log.error(
                 "[{}/{}] the replica is set aside: {}; 'quorate salvage read {} --save FILE' saves its writes",
                 settings.self(),
@@ -63,7 +123,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
         return kept;
     }
 
-    /** Stands for a log that its engine no longer has. The remains are those of a damaged shared log, if there are any. */
+    /** Stands for a log that its engine no longer has. The remains are those of a damaged shared log, which that engine cannot read. */
     private record LostLog(Path remains) implements ClosedGroup.Ordered {
         @Override
         public void copyTo(Path target) throws IOException {
@@ -72,7 +132,8 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
 
         @Override
         public void replay(long afterIndex, LogSalvage.Entries into) throws IOException {
-            throw new IOException("the log after its checkpoint is damaged or gone");
+            LogGap.Kind kind = Files.notExists(remains) ? LogGap.Kind.MISSING : LogGap.Kind.DAMAGED;
+            into.skipped(new LogGap(kind, afterIndex + 1, LogGap.UNKNOWN, "the whole log", Bytes.EMPTY));
         }
     }
 }

@@ -202,8 +202,9 @@ public final class NodeAuthority {
             }
         }
         if (!host.soleProcess().recovery().plan().isEmpty()) {
-            problems.add("a recovery has not finished on " + self.node()
-                    + "; unless it is running, repeat 'quorate recover' with the same lost nodes");
+            problems.add(
+                    "a recovery has not finished on " + self.node()
+                            + "; unless it is running, repeat 'quorate recover' with the same lost nodes, or 'quorate salvage rebuild'");
         }
         exchange.rivals()
                 .forEach(

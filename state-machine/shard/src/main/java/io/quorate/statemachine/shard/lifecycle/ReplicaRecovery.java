@@ -4,11 +4,16 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogBeginning;
+import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.own.OwnStores;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
@@ -29,8 +34,10 @@ import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.recovery.CombinedLog;
 import io.quorate.wal.recovery.LogExtent;
 import io.quorate.wal.recovery.LogSalvage;
+import io.quorate.wal.recovery.ReadableLog;
 import io.quorate.wal.recovery.SurvivingLog;
 import io.quorate.wal.recovery.SurvivingReplica;
 import io.quorate.wal.slot.Slot;
@@ -85,9 +92,21 @@ public final class ReplicaRecovery {
         }
     }
 
+    /** The checksums of a merged log, and the group that it is of. */
+    public record MergedChain(UUID group, LogChain log) {}
+
     private final ShardHost host;
     private final SurvivorLogs logs;
     private final MergedLogs mergedLogs;
+    private final ReadableLogs readable;
+
+    /** The chains of the logs that were sealed since the start, by the next generation's group; guarded by this. */
+    private final Map<UUID, MergedChain> chains = new HashMap<>();
+
+    /** Delivers the entries that follow a position. */
+    private interface Merge {
+        void deliver(Position after, LogSalvage.Entries into) throws IOException;
+    }
 
     /** Begins to answer other survivors' reads of this node's logs. */
     public ReplicaRecovery(ShardHost host) {
@@ -97,6 +116,7 @@ public final class ReplicaRecovery {
         this.logs = new SurvivorLogs(
                 transport, host.lives().served(), host.executors().readers());
         transport.serve(logs);
+        this.readable = new ReadableLogs(host);
     }
 
     public RecoveryFile file() {
@@ -168,12 +188,17 @@ public final class ReplicaRecovery {
                 slots);
     }
 
+    /** Describes what can be read of this node's replica, damaged or not; empty if it has none. */
+    public Optional<ReadableLog> describe(ShardDescriptor shard) throws IOException {
+        return readable.describe(shard);
+    }
+
     /** Reads the state that this replica's whole log leads to. A replica that restarts without a leader has applied only a checkpoint. */
     public synchronized <T> T preview(ShardId shard, Function<StateView, T> reader) throws IOException {
         ServedReplicas.Served replica = served(shard);
         Path scratch = host.directory().live(PREVIEW);
         try (StateStore store = openCheckpoint(replica, scratch)) {
-            replay(replica, replica.shard().group().salvage(), List.of(), store);
+            replay(replica.shard().descriptor(), merging(replica.shard().group().salvage(), List.of()), store);
             return reader.apply(store.view(Keyspace.USER));
         } finally {
             DurableFiles.deleteTree(scratch);
@@ -185,17 +210,22 @@ public final class ReplicaRecovery {
      * unless the survivors' logs now lead to a later one.
      *
      * @param others the addresses of the other survivors that have a log of this replica's generation
+     * @param combined the log to apply instead of theirs, to this replica's newest intact checkpoint
      * @return empty if the generation has begun here
      */
-    public synchronized Optional<Sealed> seal(ShardDescriptor next, List<String> others) throws IOException {
+    public synchronized Optional<Sealed> seal(ShardDescriptor next, List<String> others, Optional<CombinedLog> combined)
+            throws IOException {
         if (hasBegun(next)) {
             return Optional.empty();
         }
         FirstState first = host.directory().firstState(next.groupId());
         Path scratch = host.directory().live(next.groupId());
         try {
-            if (first.fingerprint().isEmpty() || isOpen(next.shard())) {
-                write(next, others, first, scratch);
+            Optional<ShardDescriptor> old = predecessor(next);
+            if (combined.isPresent() && old.isPresent()) {
+                writeCombined(old.get(), next, combined.get(), scratch);
+            } else if (first.fingerprint().isEmpty() || isOpen(next.shard())) {
+                write(next, others, scratch);
             }
             Path checkpoint = first.directory()
                     .resolve("sm")
@@ -214,8 +244,7 @@ public final class ReplicaRecovery {
                 && old.group().status() != ConsensusGroup.Status.CLOSED;
     }
 
-    private void write(ShardDescriptor next, List<String> addresses, FirstState first, Path scratch)
-            throws IOException {
+    private void write(ShardDescriptor next, List<String> addresses, Path scratch) throws IOException {
         ServedReplicas.Served replica = served(next.shard());
         Generation old = replica.shard().descriptor().generation();
         if (old.compareTo(next.generation()) >= 0
@@ -229,7 +258,7 @@ public final class ReplicaRecovery {
         long applied = replica.shard().status().appliedIndex();
         try (StateStore store = openCheckpoint(replica, scratch)) {
             LogSalvage own = replica.shard().group().salvage();
-            ReplicaStateMachine state = replay(replica, own, others, store);
+            ReplicaStateMachine state = replay(replica.shard().descriptor(), merging(own, others), store);
             Position end = state.position();
             if (end.index() < applied) {
                 throw new IOException("the logs end at index " + end.index() + ", but " + applied + " was applied");
@@ -237,15 +266,54 @@ public final class ReplicaRecovery {
             long longest = others.stream()
                     .mapToLong(log -> log.extent().last())
                     .reduce(own.extent().last(), Math::max);
-            Sealed merged = new Sealed(end.lsn(), longest - end.index(), end.term(), end.index());
-            if (first.fingerprint().map(Sealed::of).map(merged::supersedes).orElse(true)) {
-                // The nodes compare the versions of the metadata's keys with its LSNs.
-                Optional<Instant> now = Optional.of(host.settings().wallClock().instant())
-                        .filter(time -> !next.shard().equals(ShardId.METADATA));
-                state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX, now);
-                first.write(store, merged.fingerprint());
-            }
+            sealIfLater(replica.shard().descriptor(), next, state, store, longest - end.index());
         }
+    }
+
+    private void writeCombined(ShardDescriptor old, ShardDescriptor next, CombinedLog log, Path scratch)
+            throws IOException {
+        try (StateStore store =
+                storesOf(old).open(scratch, readable.intactCheckpoint(old).map(StateCheckpoint::directory))) {
+            Position start = store.position();
+            if (!log.after(start.term(), start.index()).equals(log)) {
+                throw new IOException("the combined log does not continue its checkpoint at index " + start.index());
+            }
+            sealIfLater(
+                    old, next, replay(old, (after, into) -> readable.fetch(old.groupId(), log, into), store), store, 0);
+        }
+    }
+
+    private void sealIfLater(
+            ShardDescriptor old, ShardDescriptor next, ReplicaStateMachine state, StateStore store, long unusedEntries)
+            throws IOException {
+        FirstState first = host.directory().firstState(next.groupId());
+        Position end = state.position();
+        LogChain chain = state.chain();
+        Sealed merged = new Sealed(end.lsn(), unusedEntries, end.term(), end.index());
+        Optional<Sealed> earlier = first.fingerprint().map(Sealed::of);
+        if (earlier.map(merged::supersedes).orElse(true)) {
+            // The nodes compare the versions of the metadata's keys with its LSNs.
+            Optional<Instant> now = Optional.of(host.settings().wallClock().instant())
+                    .filter(time -> !next.shard().equals(ShardId.METADATA));
+            state.continueIn(next.groupId(), FirstState.TERM, FirstState.INDEX, now);
+            first.write(store, merged.fingerprint());
+        }
+        if (earlier.filter(stored -> stored.supersedes(merged)).isEmpty()) {
+            chains.put(next.groupId(), new MergedChain(old.groupId(), chain));
+        }
+    }
+
+    /** Returns the checksums of the log that was sealed; empty if that was before this node's start, and could not be repeated. */
+    public synchronized Optional<MergedChain> mergedChain(ShardDescriptor next) {
+        return Optional.ofNullable(chains.get(next.groupId()));
+    }
+
+    /** Returns the stored replica that a generation is to replace, if there is one. */
+    private Optional<ShardDescriptor> predecessor(ShardDescriptor next) {
+        return host.lives().descriptors().stream()
+                .filter(old -> old.shard().equals(next.shard())
+                        && old.generation().recovered().equals(next.generation()))
+                .findFirst();
     }
 
     /** Replaces the replica by the generation that was {@linkplain #seal sealed}; may be repeated. */
@@ -281,18 +349,45 @@ public final class ReplicaRecovery {
         }
     }
 
+    /** Records the chain of the merged log, which decides whether the next generation may replace this node's replica. */
+    public synchronized void noteMerged(ShardDescriptor next, MergedChain merged) throws IOException {
+        mergedLogs.record(merged.group(), next.generation(), merged.log());
+    }
+
     /** Deletes or sets aside the replicas that these generations have replaced, and forgets the plan; may be repeated. */
     public synchronized void finish(List<ShardDescriptor> rebuilt) throws IOException {
         for (ShardDescriptor next : rebuilt) {
             synchronized (
                     host.lives()) { // The node must not join the new generation between the check and the removal.
                 if (!hasBegun(next)) {
-                    host.lives().remove(next.shard(), next.generation());
+                    host.lives().remove(next.shard(), next.generation(), Optional.empty());
+                }
+            }
+            discardMergedCopies(next);
+        }
+        host.damaged().dropSharedRemains();
+        chains.clear();
+        mergedLogs.clear();
+        file().write(Set.of(), "");
+    }
+
+    private void discardMergedCopies(ShardDescriptor next) throws IOException {
+        SetAsideDirectory kept = new SetAsideDirectory(host.settings().dataDirectory());
+        for (SetAsideReplica copy : kept.list()) {
+            Optional<HeldWrites> held = kept.heldBy(copy.id());
+            if (held.isPresent() && copy.shard().name().equals(next.shard().value())) {
+                UUID group = ShardDescriptor.groupId(
+                        next.cluster(),
+                        next.shard(),
+                        new Generation(copy.shard().generation()));
+                Optional<Warrant> warrant = mergedLogs
+                        .chain(group, next.generation())
+                        .flatMap(merged -> Warrant.covered(held.get(), merged, false));
+                if (warrant.isPresent()) {
+                    kept.discard(copy.id(), warrant.get());
                 }
             }
         }
-        mergedLogs.clear();
-        file().write(Set.of(), "");
     }
 
     private boolean hasBegun(ShardDescriptor next) {
@@ -313,10 +408,11 @@ public final class ReplicaRecovery {
                 .open(scratch, replica.driver().newestCheckpoint().map(StateCheckpoint::directory));
     }
 
-    private ReplicaStateMachine replay(
-            ServedReplicas.Served replica, LogSalvage own, List<SurvivingLog> others, StateStore store)
-            throws IOException {
-        ShardDescriptor shard = replica.shard().descriptor();
+    private static Merge merging(LogSalvage own, List<SurvivingLog> others) {
+        return (after, into) -> own.merge(after.term(), after.index(), others, into);
+    }
+
+    private ReplicaStateMachine replay(ShardDescriptor shard, Merge log, StateStore store) throws IOException {
         ReplicaStateMachine state = new ReplicaStateMachine(
                 store,
                 OwnStores.bind(host.settings().applications().apply(shard.application()), store),
@@ -326,7 +422,8 @@ public final class ReplicaRecovery {
                 EntryJournal.NONE);
         state.checkVersions();
         state.checkSkips();
-        own.merge(state.position().term(), state.position().index(), others, (epoch, index, payload) -> {
+        state.keepChain();
+        log.deliver(state.position(), (epoch, index, payload) -> {
             if (payload.isEmpty()) {
                 state.skip(epoch, index);
             } else {

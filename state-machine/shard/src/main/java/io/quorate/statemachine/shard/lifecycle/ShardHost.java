@@ -23,6 +23,7 @@ import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -168,6 +169,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return damaged;
     }
 
+    public DeletionProofs proofs() {
+        return new DeletionProofs(this);
+    }
+
     public ReplicaComparisons comparisons() {
         return comparisons;
     }
@@ -278,15 +283,20 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         lives.reopen(shard);
     }
 
-    /** Deletes this and earlier generations of a shard, and notes that even if it was never served; may be repeated. */
+    /** Deletes a shard that an operator has removed, and notes that even if it was never served; may be repeated. */
     public void remove(ShardDescriptor descriptor) throws IOException {
         authority.setAsideIfRival(descriptor.shard());
-        lives.remove(descriptor);
+        lives.remove(descriptor, Optional.of(Warrant.ordered()));
+    }
+
+    /** Takes this and earlier generations of a shard off this node, and sets aside what has no warrant; may be repeated. */
+    public void remove(ShardDescriptor descriptor, Optional<Warrant> warrant) throws IOException {
+        lives.remove(descriptor, warrant);
     }
 
     /** Stops serving a shard and deletes its data, unless it is of a later generation; may be repeated. */
     public void remove(ShardId shard, Generation last) throws IOException {
-        lives.remove(shard, last);
+        lives.remove(shard, last, Optional.of(Warrant.ordered()));
     }
 
     /**
@@ -305,7 +315,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     /** Deletes the replica of any generation up to the last one, and sets nothing aside; may be repeated. */
     public void delete(ShardId shard, Generation last) throws IOException {
-        lives.delete(shard, last);
+        lives.delete(shard, last, Warrant.ordered());
     }
 
     /** Sets all replicas aside except that of the metadata. */

@@ -1,6 +1,9 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.concurrent.ParallelSteps;
+import io.quorate.statemachine.replica.HeldWrites;
+import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.shard.apply.ChainListener;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -10,9 +13,11 @@ import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.io.DiskErrors;
@@ -64,6 +69,9 @@ final class ShardLives {
 
     /** The ids of the copies that were made of damaged replicas since the start, by group; guarded by this. */
     private final Map<UUID, String> copied = new HashMap<>();
+
+    /** What each former member held when it was closed for its deletion. Opening the replica ends that. */
+    private final Map<UUID, HeldWrites> releasing = new ConcurrentHashMap<>();
 
     private final Reopening.Groups reopened = new Reopening.Groups() {
         @Override
@@ -218,6 +226,7 @@ final class ShardLives {
     /** Where it fails, it is tried again until it works: nobody else would, and the shard would stay closed until a restart. */
     private void reopen(ShardFile file) throws IOException {
         UUID group = file.descriptor().groupId();
+        releasing.remove(group);
         reopening.done(group);
         checkMayOpen(file.descriptor());
         try {
@@ -383,7 +392,7 @@ final class ShardLives {
             return;
         }
         if (known != null && known.state() == ShardFile.State.REMOVING) {
-            remove(known); // broke off: what it left is no beginning for the next
+            finishRemoval(known); // broke off: what it left is no beginning for the next
             known = files.get(descriptor.groupId());
         }
         Optional<PastVotes> memory = Optional.ofNullable(known).flatMap(ShardFile::memory);
@@ -393,6 +402,7 @@ final class ShardLives {
                             + " when what it had promised there could not be read any more; add it with a newer 'quorate' command");
         }
         engine(descriptor); // an engine that cannot start leaves no file
+        releasing.remove(descriptor.groupId());
         endOtherLives(descriptor);
         boolean resumed = known != null && known.state() == ShardFile.State.CREATING;
         ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
@@ -422,7 +432,7 @@ final class ShardLives {
                         + other.descriptor().generation() + " here; generation " + descriptor.generation()
                         + " is over");
             } else if (age < 0) {
-                supersede(other, descriptor.generation());
+                supersede(other, descriptor.generation(), Optional.empty());
                 files.remove(other.descriptor().groupId());
             }
         }
@@ -435,19 +445,19 @@ final class ShardLives {
                 .toList();
     }
 
-    /** As {@link ShardHost#remove(ShardId, Generation)}. */
-    synchronized void remove(ShardId shard, Generation last) throws IOException {
+    /** Takes a shard's replicas up to a generation off this node. The warrant is for that generation; without one, it is set aside. */
+    synchronized void remove(ShardId shard, Generation last, Optional<Warrant> warrant) throws IOException {
         for (ShardFile file : lives(shard)) {
             if (file.descriptor().generation().compareTo(last) <= 0) {
-                supersede(file, last);
+                supersede(file, last, warrant);
             }
         }
     }
 
-    /** As {@link ShardHost#remove(ShardDescriptor)}. */
-    synchronized void remove(ShardDescriptor descriptor) throws IOException {
+    /** Does the same, and notes the removal even if the generation was never served. */
+    synchronized void remove(ShardDescriptor descriptor, Optional<Warrant> warrant) throws IOException {
         adopt(descriptor);
-        remove(descriptor.shard(), descriptor.generation());
+        remove(descriptor.shard(), descriptor.generation(), warrant);
         boolean noted = lives(descriptor.shard()).stream()
                 .anyMatch(file -> file.descriptor().generation().compareTo(descriptor.generation()) >= 0);
         if (!noted) {
@@ -456,30 +466,84 @@ final class ShardLives {
         }
     }
 
-    /** Removes a replica. If it is of an earlier generation, no operator has asked for that, so its writes are kept. */
-    private void supersede(ShardFile file, Generation by) throws IOException {
+    /** Removes a replica. No operator has asked to delete one of an earlier generation, so that needs a warrant of its own. */
+    private void supersede(ShardFile file, Generation by, Optional<Warrant> ofGeneration) throws IOException {
         ShardDescriptor old = file.descriptor();
-        Optional<Served> open = served.find(old.groupId());
+        boolean earlier = !old.generation().equals(by);
         Optional<String> reason = damage.reasonToKeep(old);
-        if (reason.isPresent()) {
-            setAside(old, reason.get());
-        } else if (old.generation().equals(by)
-                || old.shard().equals(ShardId.METADATA)
-                || open.isPresent() && copies.isMergedInto(open.get().shard(), by)) {
-            remove(file);
+        Optional<Warrant> warrant =
+                reason.isPresent() ? Optional.empty() : earlier ? warrantOfRecovery(old, by) : ofGeneration;
+        if (warrant.isPresent()) {
+            remove(file, warrant.get());
         } else {
             setAside(
                     old,
-                    "generation " + by + " of the shard began without this replica of generation " + old.generation());
+                    reason.orElse(
+                            earlier
+                                    ? "generation " + by + " of the shard began without this replica of generation "
+                                            + old.generation()
+                                    : "it was removed, and no member has confirmed that it has all its writes"));
         }
         damage.endRepair(old.shard());
     }
 
+    /** Returns a warrant if a recovery has merged all of an open replica into a later generation. */
+    private Optional<Warrant> warrantOfRecovery(ShardDescriptor old, Generation by) throws IOException {
+        if (old.shard().equals(ShardId.METADATA)) {
+            return Optional.of(Warrant.replacedMetadata());
+        }
+        Optional<ConsensusGroup> open = served.find(old.groupId())
+                .map(replica -> replica.shard().group())
+                .filter(group -> group.status() != ConsensusGroup.Status.CLOSED);
+        if (open.isEmpty()) {
+            return Optional.empty();
+        }
+        MergedLogs merged = new MergedLogs(config.dataDirectory());
+        Optional<LogChain> chain = merged.chain(old.groupId(), by);
+        if (chain.isEmpty()) {
+            return merged.covers(old.groupId(), by, open.get().salvage().extent())
+                    ? Optional.of(Warrant.merged())
+                    : Optional.empty();
+        }
+        return Warrant.covered(closeAndRead(old), chain.get(), true);
+    }
+
+    private HeldWrites closeAndRead(ShardDescriptor shard) throws IOException {
+        Optional<ChainListener> running = served.find(shard.groupId())
+                .map(replica -> replica.driver().state().chainListener());
+        served.remove(shard);
+        return copies.heldBy(shard, engine(shard), running.map(ChainListener::chain));
+    }
+
+    /** Closes a former member's replica, and returns what it holds; empty if there is none that a proof could release. */
+    synchronized Optional<HeldWrites> beginRelease(ShardDescriptor shard) throws IOException {
+        ShardFile file = files.get(shard.groupId());
+        if (file == null
+                || !file.isStored()
+                || file.descriptor().consensus().isMultiMaster()
+                || damage.reasonToKeep(shard).isPresent()) {
+            return Optional.empty();
+        }
+        reopening.done(shard.groupId());
+        HeldWrites held = closeAndRead(file.descriptor());
+        releasing.put(shard.groupId(), held);
+        return Optional.of(held);
+    }
+
+    /** Returns true if the replica has stayed closed since {@link #beginRelease} returned this very object. */
+    synchronized boolean endRelease(ShardDescriptor shard, HeldWrites held) {
+        if (releasing.get(shard.groupId()) != held) {
+            return false;
+        }
+        releasing.remove(shard.groupId());
+        return true;
+    }
+
     /** As {@link ShardHost#delete}. */
-    synchronized void delete(ShardId shard, Generation last) throws IOException {
+    synchronized void delete(ShardId shard, Generation last, Warrant warrant) throws IOException {
         for (ShardFile file : lives(shard)) {
             if (file.descriptor().generation().compareTo(last) <= 0) {
-                remove(file);
+                remove(file, warrant);
                 damage.endRepair(shard);
             }
         }
@@ -491,20 +555,40 @@ final class ShardLives {
         if (file == null) {
             return;
         }
-        if (file.isStored() && (damage.isClosed(shard) || engine(shard).holds(shard.groupId()))) {
-            damage.noteLeaving(shard, reason);
-            try {
-                served.close(file.descriptor());
-                String copy = copied.get(shard.groupId());
-                if (copy == null || !new SetAsideDirectory(config.dataDirectory()).holds(copy)) {
-                    copies.keep(file.descriptor(), engine(shard), reason);
-                }
-            } catch (IOException | RuntimeException e) {
-                damage.closeIfLeaving(shard);
-                throw e;
+        boolean hasData = file.state() == ShardFile.State.OPEN
+                || file.isStored() && (damage.isClosed(shard) || engine(shard).holds(shard.groupId()));
+        remove(file, hasData ? closeAndCopy(file.descriptor(), reason) : Warrant.empty());
+        SetAsideDirectory kept = copies.kept();
+        kept.list().stream().filter(copy -> copy.stemsFromDamageIn(shard)).forEach(copy -> kept.detach(copy.id()));
+    }
+
+    private Warrant closeAndCopy(ShardDescriptor shard, String reason) throws IOException {
+        damage.noteLeaving(shard, reason);
+        try {
+            served.close(shard);
+            Optional<Warrant> earlier =
+                    Optional.ofNullable(copied.get(shard.groupId())).flatMap(id -> Warrant.copied(copies.kept(), id));
+            if (earlier.isPresent()) {
+                return earlier.get();
             }
+            Optional<SetAsideReplica> copy = copies.keep(shard, engine(shard), reason);
+            return copy.isEmpty()
+                    ? Warrant.empty()
+                    : Warrant.copied(copies.kept(), copy.get().id())
+                            .orElseThrow(() -> new IOException(
+                                    "the copy " + copy.get().id() + " was discarded while it was being made"));
+        } catch (IOException | RuntimeException e) {
+            damage.closeIfLeaving(shard);
+            throw e;
         }
-        remove(file);
+    }
+
+    Optional<HeldWrites> heldByCopy(ShardDescriptor shard, String id) throws IOException {
+        return copies.heldByCopy(shard, engine(shard), id);
+    }
+
+    ClosedGroup closedLog(ShardDescriptor shard) throws IOException {
+        return copies.logOf(shard, engine(shard));
     }
 
     /** Makes a damaged replica available to {@code quorate salvage}, and leaves its files in place. */
@@ -544,30 +628,42 @@ final class ShardLives {
         }
     }
 
-    /** What this peer promised in the group is remembered before anything is deleted. */
-    synchronized void remove(ShardFile file) throws IOException {
-        if (file.state() == ShardFile.State.REMOVED) {
-            return;
-        }
+    /**
+     * The gate through which every replica is deleted: nothing else puts a shard's file into the state {@code REMOVING}. What this peer
+     * promised in the group is remembered first.
+     */
+    synchronized void remove(ShardFile file, Warrant warrant) throws IOException {
         UUID group = file.descriptor().groupId();
-        preloads.end(group);
-        served.remove(file.descriptor());
-        ConsensusEngine engine = engine(file.descriptor());
-        ShardFile removing = file;
-        if (file.state() != ShardFile.State.REMOVING) {
+        if (file.state() != ShardFile.State.REMOVING && file.state() != ShardFile.State.REMOVED) {
+            preloads.end(group);
+            served.remove(file.descriptor());
+            ShardFile removing = file;
             if (damage.isClosed(file.descriptor())
                     && !file.descriptor().consensus().isMultiMaster()) {
                 removing = file.remembering(PastVotes.LOST);
-            } else if (engine instanceof PortEngine port) {
+            } else if (engine(file.descriptor()) instanceof PortEngine port) {
                 removing = file.remembering(port.votes(group, file.memory()));
             }
-            removing = removing.withState(ShardFile.State.REMOVING);
             directory.makeRoomToRemove(group);
-            note(removing);
+            note(removing.withState(ShardFile.State.REMOVING));
+            log.info(
+                    "[{}/{}] is being deleted, because {}",
+                    config.self(),
+                    file.descriptor().shard(),
+                    warrant);
         }
-        copied.remove(group);
-        damage.removed(file.descriptor());
-        files.put(group, directory.delete(removing, engine));
-        log.info("[{}/{}] removed", config.self(), file.descriptor().shard());
+        finishRemoval(files.get(group));
+    }
+
+    /** Deletes a replica that has passed the gate, and does nothing to any other. */
+    synchronized void finishRemoval(ShardFile file) throws IOException {
+        if (file.state() == ShardFile.State.REMOVING) {
+            UUID group = file.descriptor().groupId();
+            copied.remove(group);
+            releasing.remove(group);
+            damage.removed(file.descriptor());
+            files.put(group, directory.delete(file, engine(file.descriptor())));
+            log.info("[{}/{}] removed", config.self(), file.descriptor().shard());
+        }
     }
 }

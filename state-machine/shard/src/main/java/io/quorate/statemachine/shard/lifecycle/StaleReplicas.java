@@ -5,6 +5,7 @@ import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.MembershipException;
@@ -114,7 +115,7 @@ final class StaleReplicas {
             }
             try {
                 if (handedOver) {
-                    host.lives().remove(shard);
+                    host.lives().remove(shard, Optional.of(Warrant.handedOver()));
                 } else {
                     host.setAside(
                             shard, ruling.describe(shard, host.settings().self().node()));

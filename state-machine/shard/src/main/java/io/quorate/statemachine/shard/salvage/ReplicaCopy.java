@@ -4,9 +4,12 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.EntryJournal;
+import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.ExternalState;
+import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.replica.StoredChain;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -28,8 +31,6 @@ import io.quorate.wal.io.LinkedTrees;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
-import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.UnsupportedVersionException;
@@ -46,8 +47,9 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Copies a closed replica to the {@link SetAsideDirectory}, and replays its log there. Damage ends the replay but not the
- * copy, which keeps the original files. Any other failure ends both. One thread uses an instance, once.
+ * Copies a closed replica to the {@link SetAsideDirectory}, and replays its log there. The first gap ends the replay, and
+ * the entries after it are only listed. The copy keeps the original files. Any failure other than damage ends it.
+ * One thread uses an instance, once.
  */
 public final class ReplicaCopy {
     /**
@@ -67,6 +69,8 @@ public final class ReplicaCopy {
     /** The newest checkpoint that is intact. */
     private Optional<Path> checkpoint = Optional.empty();
 
+    private Optional<String> checkpointDamage = Optional.empty();
+    private Optional<HeldWrites> held = Optional.empty();
     private String unread = "";
 
     /** An own state cannot roll back. The replay begins again without an entry that failed, or ends before a batch that cannot be finished. */
@@ -85,6 +89,12 @@ public final class ReplicaCopy {
     public ReplicaCopy damaged() {
         damaged = true;
         unread = "the replica is damaged, so writes may be missing";
+        return this;
+    }
+
+    /** Stores what the replica holds with the copy, so that a live replica can later prove to cover it. */
+    public ReplicaCopy holding(HeldWrites writes) {
+        held = Optional.of(writes);
         return this;
     }
 
@@ -107,6 +117,9 @@ public final class ReplicaCopy {
                     + UUID.randomUUID().toString().substring(0, 8);
             SetAsideReplica replica = new SetAsideReplica(
                     id, self.node().value(), SetAsideReplica.Source.of(parts.shard()), lastLsn, reason, unread);
+            if (held.isPresent()) {
+                SetAsideDirectory.writeHeld(staging, held.get());
+            }
             target.publish(staging, new SetAsideDirectory.Manifest(replica, contacts));
             return Optional.of(replica);
         } catch (StateStoreException | UncheckedIOException e) {
@@ -131,6 +144,28 @@ public final class ReplicaCopy {
             }
             unread = String.valueOf(e.getMessage());
             DurableFiles.deleteTree(staging.resolve("live"));
+            if (parts.log() instanceof ClosedGroup.Ordered log) {
+                try (OutputStream out = entriesIn(staging)) {
+                    listUnapplied(log, -1, new SalvageLines(out), witness);
+                }
+            }
+        }
+    }
+
+    private static OutputStream entriesIn(Path staging) throws IOException {
+        return new BufferedOutputStream(Files.newOutputStream(staging.resolve(SetAsideDirectory.ENTRIES)));
+    }
+
+    /** If the record of skipped entries is damaged, they are applied like any other. */
+    private EntryVerdicts verdicts() throws IOException {
+        try {
+            return EntryMarks.open(parts.marks());
+        } catch (IOException | CorruptFormatException e) {
+            if (!DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            unread = String.valueOf(e.getMessage());
+            return EntryVerdicts.NONE;
         }
     }
 
@@ -146,6 +181,7 @@ public final class ReplicaCopy {
                 }
                 damaged = true;
                 unread = e.getMessage();
+                checkpointDamage = Optional.of(unread);
             }
         }
     }
@@ -153,12 +189,11 @@ public final class ReplicaCopy {
     private void replay(Path staging, boolean witness) throws IOException {
         Path state = staging.resolve(SetAsideDirectory.STATE);
         Path live = staging.resolve("live");
-        try (OutputStream out =
-                new BufferedOutputStream(Files.newOutputStream(staging.resolve(SetAsideDirectory.ENTRIES)))) {
+        try (OutputStream out = entriesIn(staging)) {
             if (parts.log() instanceof ClosedGroup.Unordered log) {
                 replay(log, state, live);
             } else if (witness) {
-                listUnapplied((ClosedGroup.Ordered) parts.log(), -1, new SalvageLines(out));
+                listUnapplied((ClosedGroup.Ordered) parts.log(), -1, new SalvageLines(out), true);
             } else {
                 replay((ClosedGroup.Ordered) parts.log(), state, live, new SalvageLines(out));
             }
@@ -196,8 +231,9 @@ public final class ReplicaCopy {
                             OwnStores.bind(application, store), lines, failed, store instanceof ExternalState),
                     SessionLimits.FEATURE_LEVEL_1,
                     new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
-                    EntryMarks.open(parts.marks()),
+                    verdicts(),
                     EntryJournal.NONE);
+            held = held.map(writes -> writes.with(StoredChain.read(shard.groupId(), store)));
             int failures = failed.size();
             try {
                 log.replay(
@@ -216,8 +252,8 @@ public final class ReplicaCopy {
                 return;
             }
             Position end = store.position();
-            if (damaged) {
-                listUnapplied(log, end.index(), lines);
+            if (!unread.isEmpty()) {
+                listUnapplied(log, end.index(), lines, false);
             }
             lastLsn = end.lsn().value();
             if (end.index() >= 0) {
@@ -243,21 +279,18 @@ public final class ReplicaCopy {
         machine.commit();
     }
 
-    /** The LSNs and outcomes of these entries are unknown: a witness has no state, and a damaged replica may have lost it. */
-    private void listUnapplied(ClosedGroup.Ordered log, long afterIndex, SalvageLines lines) {
+    /** A witness has no state to apply these entries to, and a damaged replica has none for those after a gap. */
+    private void listUnapplied(ClosedGroup.Ordered log, long afterIndex, SalvageLines lines, boolean witness) {
+        UnappliedEntries entries = new UnappliedEntries(lines, afterIndex, witness);
         try {
-            log.replay(afterIndex, (epoch, index, payload) -> {
-                for (LogRecord record : payload.isEmpty() || index <= afterIndex
-                        ? List.<LogRecord>of()
-                        : EntryBatch.decode(payload).records()) {
-                    if (record.kind() == EntryKind.USER) {
-                        lines.unappliedEntry(record.payload());
-                        lastLsn++;
-                    }
-                }
-            });
+            log.replay(afterIndex, entries);
         } catch (IOException | CorruptFormatException e) {
             unread = String.valueOf(e.getMessage());
+        }
+        lastLsn += entries.count();
+        if (!entries.describeSkipped().isEmpty()) {
+            unread = entries.describeSkipped()
+                    + checkpointDamage.map(what -> ", and " + what).orElse("");
         }
     }
 }

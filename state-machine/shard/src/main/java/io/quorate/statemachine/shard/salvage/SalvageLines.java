@@ -29,8 +29,11 @@ record SalvageLines(OutputStream out) {
                 .put("contentBase64", content.toArray()));
     }
 
-    void unappliedEntry(Bytes payload) {
-        write(put(JsonNodeFactory.instance.objectNode().put("outcome", "unknown"), "entry", payload));
+    /** @param index of the engine's entry, by which the lines of several replicas can be put in order */
+    void unappliedEntry(long index, Bytes payload) {
+        ObjectNode line =
+                JsonNodeFactory.instance.objectNode().put("index", index).put("outcome", "unknown");
+        write(put(line, "entry", payload));
     }
 
     void key(OptionalLong lsn, Bytes key, Bytes value) {

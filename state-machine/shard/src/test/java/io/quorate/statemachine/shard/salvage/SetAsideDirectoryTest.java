@@ -3,10 +3,15 @@ package io.quorate.statemachine.shard.salvage;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.replica.HeldWrites;
+import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.replica.LogRun;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +47,29 @@ class SetAsideDirectoryTest {
             assertThat(replica.id()).isEqualTo(ID);
             assertThat(replica.unread()).isNotEmpty();
         });
+    }
+
+    @Test
+    void whatACopyHoldsIsReadOnlyFromAnIntactFile() throws IOException {
+        SetAsideDirectory directory = with(VERSION_1);
+        assertThat(directory.heldBy(ID)).isEmpty();
+
+        HeldWrites held = new HeldWrites(
+                List.of(new LogChain(1, 4, List.of(new LogRun(1, 2, 3, 4, 5, 6)))),
+                List.of(new HeldWrites.Place(1, 5)),
+                Optional.of(new HeldWrites.Place(1, 3)),
+                Optional.of(new HeldWrites.Place(-1, 9)));
+        SetAsideDirectory.writeHeld(data.resolve("set-aside/" + ID), held);
+        Path file = data.resolve("set-aside/" + ID + "/held");
+        byte[] bytes = Files.readAllBytes(file);
+        assertThat(HexFormat.of().formatHex(bytes))
+                .isEqualTo(
+                        "5f1cc7a3010202080202040000000000000003080000000000000005000000000000000602020a020206020112");
+        assertThat(directory.heldBy(ID)).contains(held);
+
+        bytes[bytes.length - 1] ^= 2;
+        Files.write(file, bytes);
+        assertThat(directory.heldBy(ID)).isEmpty();
     }
 
     @Test

@@ -1,0 +1,109 @@
+package io.quorate.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnitAccess;
+import com.tngtech.archunit.junit.ArchTest;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.Warrant;
+import io.quorate.wal.engine.ConsensusEngine;
+import io.quorate.wal.io.DurableFiles;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Keeps every deletion of a replica's data behind a {@link Warrant}. Before you add a caller here, add its path and its evidence to
+ * docs/internals/deletion.md. {@code ArchitectureTest} runs these rules.
+ */
+class DeletionRulesTest {
+
+    private static final String LIFECYCLE = ShardHost.class.getPackageName();
+
+    private static Set<String> callers(JavaClasses classes, Predicate<JavaCodeUnitAccess<?>> chosen) {
+        return classes.stream()
+                .flatMap(type -> Stream.<JavaCodeUnitAccess<?>>concat(
+                        type.getMethodCallsFromSelf().stream(), type.getMethodReferencesFromSelf().stream()))
+                .filter(chosen)
+                .map(call -> nameOf(call.getOriginOwner()))
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Set<String> callers(JavaClasses classes, String owner, String method) {
+        return callers(classes, call -> calls(call, owner, method));
+    }
+
+    private static boolean calls(JavaCodeUnitAccess<?> call, String owner, String method) {
+        return call.getName().equals(method) && call.getTargetOwner().isAssignableTo(owner);
+    }
+
+    private static String nameOf(JavaClass type) {
+        return type.getEnclosingClass().map(DeletionRulesTest::nameOf).orElse(type.getSimpleName());
+    }
+
+    @ArchTest
+    static void onlyTheGateDeletesAReplica(JavaClasses classes) {
+        assertThat(callers(classes, ConsensusEngine.class.getName(), "delete")).containsOnly("HostDirectory");
+        assertThat(callers(classes, LIFECYCLE + ".HostDirectory", "delete")).containsOnly("ShardLives", "StoredShards");
+        assertThat(classes.get(LIFECYCLE + ".ShardFile$State").getField("REMOVING").getAccessesToSelf().stream()
+                        .map(access -> nameOf(access.getOriginOwner())))
+                .as("the classes that may set or read the state in which a replica is deleted")
+                .containsOnly("ShardFile", "ShardLives", "StoredShards", "HostDirectory");
+    }
+
+    @ArchTest
+    static void warrantsWithoutCheckedEvidenceHaveKnownSources(JavaClasses classes) {
+        String warrant = Warrant.class.getName();
+        assertThat(callers(classes, warrant, "ordered")).containsOnly("ShardHost", "SetAsideDirectory");
+        assertThat(callers(classes, warrant, "handedOver"))
+                .containsOnly("ReplicaOperations", "ReplicaRefill", "StaleReplicas");
+        for (String ground : List.of("empty", "merged", "replacedMetadata")) {
+            assertThat(callers(classes, warrant, ground)).as(ground).containsOnly("ShardLives");
+        }
+    }
+
+    @ArchTest
+    static void onlyCommandsAndTheEmbeddingProgramGiveAnOperatorsWord(JavaClasses classes) {
+        String host = ShardHost.class.getName();
+        assertThat(callers(
+                        classes,
+                        call -> calls(call, SetAsideDirectory.class.getName(), "discard") && lacksWarrant(call)))
+                .containsOnly("SalvageOperations", "SalvageSource");
+        assertThat(callers(
+                        classes,
+                        call -> (calls(call, host, "remove") || calls(call, host, "delete")) && lacksWarrant(call)))
+                .containsOnly("NodeOperations", "RatisShardHost");
+    }
+
+    private static boolean lacksWarrant(JavaCodeUnitAccess<?> call) {
+        return call.getTarget().resolveMember().orElseThrow().getParameterTypes().stream()
+                .flatMap(type -> type.getAllInvolvedRawTypes().stream())
+                .noneMatch(type -> type.isEquivalentTo(Warrant.class));
+    }
+
+    /** Besides the two gates, these delete only scratch directories, and files of which a set-aside copy has links. */
+    @ArchTest
+    static void fewClassesThatKnowAReplicasDirectoriesDeleteTrees(JavaClasses classes) {
+        Set<String> packages = Set.of(LIFECYCLE, Warrant.class.getPackageName());
+        assertThat(callers(
+                        classes,
+                        call -> calls(call, DurableFiles.class.getName(), "deleteTree")
+                                && packages.contains(call.getOriginOwner().getPackageName())))
+                .containsOnly(
+                        "HostDirectory",
+                        "SetAsideDirectory",
+                        "DamagedReplicas",
+                        "DeferredChecks",
+                        "FirstState",
+                        "MergedLogs",
+                        "ReplicaCopy",
+                        "ReplicaRecovery",
+                        "ReplicaScrub");
+    }
+}
