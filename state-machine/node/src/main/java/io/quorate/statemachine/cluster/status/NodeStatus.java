@@ -114,7 +114,11 @@ public record NodeStatus(
      *
      * @param actions empty if the usual next steps apply, and from a node of release 0.3 or earlier
      */
-    public record Lapse(ShardId shard, @OrEmpty String kind, String text, @IfSet List<NextAction> actions) {
+    public record Lapse(
+            ShardId shard,
+            @OrEmpty String kind,
+            String text,
+            @IfSet List<NextAction> actions) {
         public Lapse(ShardId shard, String kind, String text) {
             this(shard, kind, text, List.of());
         }
