@@ -84,7 +84,8 @@ final class RecoveryRun {
         Function<PeerId, RecoveryProtocol.Declaration> declaration =
                 peer -> new RecoveryProtocol.Declaration(id, plan.lost(), intent, List.of(), Optional.of(peer));
         for (PeerId survivor : plan.survivors()) {
-            progress.accept("fencing the lost nodes on " + survivor.node());
+            progress.accept(
+                    (plan.named().isEmpty() ? "storing the plan on " : "fencing the lost nodes on ") + survivor.node());
             call(survivor, RecoveryProtocol.DECLARE, declaration.apply(survivor));
         }
         calls.addContacts(census.all().stream().map(Peer::address).toList());
@@ -97,7 +98,9 @@ final class RecoveryRun {
         each(Treatment.NONE, this::announceRoster);
         each(Treatment.REBUILD, this::readmit);
         each(Treatment.DROP_LOST, this::dropLost);
-        progress.accept("removing the lost nodes from the cluster");
+        if (!plan.named().isEmpty()) {
+            progress.accept("removing the lost nodes from the cluster");
+        }
         List<Peer> located = plan.lost().stream().map(census::locate).toList();
         calls.onMetadata(
                 RecoveryProtocol.REMOVE,
