@@ -134,12 +134,14 @@ final class ReplicaRefill {
         RosterChanges roster = new RosterChanges(calls, shard, asFound(members), progress);
         if (refill) {
             soundVoters(members);
+            // A replica that is simply gone leaves no copy, and one from an earlier repair lacks its writes.
+            boolean damaged = local.reasons().containsKey(shard.shard().value());
             local.begin(shard.shard());
             boolean handedOver = node.shards().find(shard.shard()).orElse(null) instanceof MultiMasterReplica running
                     && running.descriptor().groupId().equals(shard.groupId())
                     && roster.tryHandOver(self, running.group().joinedVersion());
             local.clear(shard, handedOver ? Optional.of(Warrant.handedOver()) : Optional.empty());
-            roster.renew(self, handedOver || !local.copiesOf(shard).isEmpty());
+            roster.renew(self, handedOver || damaged && !local.copiesOf(shard).isEmpty());
         }
         roster.add(self);
     }
