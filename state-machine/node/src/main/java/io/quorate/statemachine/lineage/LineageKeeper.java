@@ -247,6 +247,19 @@ public final class LineageKeeper implements AutoCloseable {
         return member.isHeld(familyOf(member));
     }
 
+    /** A promotion would fence a successor that takes the writes, so it is the next step only if none is known. */
+    private static ClusterFinding heldFinding(FamilyMember member, Family family) {
+        String shard = member.descriptor().shard().value();
+        return new ClusterFinding(
+                ClusterFinding.Code.RESTORE_FENCED,
+                "",
+                shard,
+                describeHeld(member, member.restoreObstacle(family).orElse("its standby did not answer then")),
+                member.successor(family).isPresent()
+                        ? List.of(NextAction.giveUp("shards", "remove", shard))
+                        : List.of(NextAction.WAIT, NextAction.giveUp("standby", "promote", shard)));
+    }
+
     private static String describeHeld(FamilyMember member, String why) {
         ShardId shard = member.descriptor().shard();
         return "shard " + shard + " is restored as a standby and takes no writes, because " + why
@@ -264,14 +277,7 @@ public final class LineageKeeper implements AutoCloseable {
                     .filter(replica -> replica.status().leads())
                     .map(LocalFamilies::memberOf)
                     .filter(member -> member.isHeld(family))
-                    .map(member -> describeHeld(
-                            member, member.restoreObstacle(family).orElse("its standby did not answer then")))
-                    .ifPresent(message -> findings.add(new ClusterFinding(
-                            ClusterFinding.Code.RESTORE_FENCED,
-                            "",
-                            shard,
-                            message,
-                            List.of(NextAction.giveUp("standby", "promote", shard)))));
+                    .ifPresent(member -> findings.add(heldFinding(member, family)));
             if (local.roleOf(key) == ShardRole.PRIMARY) {
                 partners.writableSides(key)
                         .forEach((side, address) -> findings.add(new ClusterFinding(

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
  * A next step on a finding, in a form that a program can follow. API: stable.
  *
  * @param node the node to start; empty for other kinds
- * @param command the arguments after {@code quorate}, for the same cluster. {@code {file}} stands for a new file, and another word in
- *     braces for a value that only the operator knows. Empty for other kinds
+ * @param command the arguments after {@code quorate}, for the same cluster unless they include {@code --server}. {@code {file}}
+ *     stands for a new file, and another word in braces for a value that only the operator knows. Empty for other kinds
  * @param givesUpData whether the step may give up acknowledged writes, so that an operator must decide on it
  */
 public record NextAction(

@@ -112,6 +112,14 @@ final class ClusterJudge {
                         SetAsideReplica.finding(List.of(kept)).orElseThrow(),
                         List.of(
                                 NextAction.run("salvage", "read", kept.id(), "--save", "{file}"),
+                                NextAction.run(
+                                        "salvage",
+                                        "read",
+                                        kept.id(),
+                                        "--save",
+                                        "{file}",
+                                        "--data-directory",
+                                        "{directory}"),
                                 NextAction.giveUp("salvage", "discard", kept.id())))));
         findMoves();
         replicas.keySet().forEach(shard -> rivalsOf(shard).ifPresent(text -> add(Code.TWO_SIDES, "", shard, text)));

@@ -25,8 +25,15 @@ final class DefaultActions {
             case NODE_NOT_SERVING -> List.of(run("repair"), run("nodes", "replace", node, "{address}"));
             case REPLICA_DAMAGED ->
                 List.of(run("repair", shard, "--node", node), giveUp("salvage", "rebuild", shard), INSPECT);
-            case REPLICA_MISSING, REPLICA_DIVERGED -> List.of(WAIT, run("repair", shard, "--node", node), INSPECT);
+            // The command refuses to finish a wiped node's refill for one shard only.
+            case REPLICA_MISSING, REPLICA_DIVERGED -> List.of(WAIT, run("repair", "--node", node), INSPECT);
             case SHARD_CREATING -> List.of(WAIT, giveUp("shards", "remove", shard));
+            case ARBITER_PROBLEM ->
+                List.of(
+                        WAIT,
+                        run("standby", "arbiter", "set", shard, "{address}", "--server", "{primary}"),
+                        run("standby", "arbiter", "remove", shard),
+                        INSPECT);
             case REPLICA_BEHIND, SHARD_AT_RISK -> List.of(WAIT);
             case ACCESS_FILE_REJECTED, REPLICA_UNOPENED -> List.of(INSPECT);
             default -> List.of(WAIT, INSPECT);

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
+import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
 import static io.quorate.statemachine.cluster.status.NextAction.run;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -229,14 +230,25 @@ public final class ProtectionLapses {
                         id,
                         "standby",
                         "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')",
-                        List.of(WAIT, run("standby", "rejoin", id.value(), "--save", "{file}"), promote)));
+                        rejoin(id.value(), promote)));
+    }
+
+    /** A former primary that has nothing to save is refused a rejoin, and only needs to be attached. */
+    private static List<NextAction> rejoin(String shard, NextAction lastResort) {
+        return List.of(
+                WAIT,
+                run("standby", "rejoin", shard, "--save", "{file}"),
+                run("standby", "attach", shard, "{standby}", "--server", "{primary}"),
+                WAIT,
+                giveUp("standby", "rejoin", shard, "--save", "{file}", "--drop-files"),
+                lastResort);
     }
 
     private static List<NextAction> stepsFor(ShardId shard, Slot slot) {
         return switch (slot.condition()) {
             case PAUSED -> List.of(run("slots", "resume", shard.value(), slot.name()));
             case INVALIDATED -> List.of(run("slots", "drop", shard.value(), slot.name()));
-            case ACTIVE -> List.of(WAIT, NextAction.INSPECT);
+            case ACTIVE -> List.of(WAIT, NextAction.INSPECT, giveUp("slots", "drop", shard.value(), slot.name()));
         };
     }
 
