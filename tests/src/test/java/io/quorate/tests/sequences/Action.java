@@ -28,6 +28,9 @@ record Action(
     static List<Action> all() {
         return Stream.of(
                         FaultActions.ALL,
+                        FailoverActions.ALL,
+                        BootstrapActions.ALL,
+                        StripeActions.ALL,
                         RepairActions.ALL,
                         ClusterActions.ALL,
                         RebalanceActions.ALL,

@@ -1,44 +1,97 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.tests.simulation.RuleViolation;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** Backs up the main site, and restores one of its shards in place. */
+/** Backs up the main site, and later removes one of its shards and restores it under its name. */
 final class BackupActions {
-    static final List<Action> ALL = List.of(new Action(
-            "backup",
-            Feature.ARCHIVE,
-            3,
-            world -> Choices.each(world.shards().filter(shard -> isPossible(world, shard))),
-            (world, step) -> backUpAndRestore(world, world.shard(step))));
+    /** @param keys the writes that were readable before the backup began */
+    record Backup(Path place, Set<String> keys) {}
+
+    private static final String PROMOTED = "promoted";
+
+    static final List<Action> ALL = List.of(
+            new Action(
+                    "backup",
+                    Feature.BACKUP,
+                    8,
+                    world -> Choices.when(
+                            world.main.isWhole() && atMain(world).findAny().isPresent(), Stream.of("")),
+                    (world, step) -> backUp(world)),
+            new Action(
+                    "restore-backup",
+                    Feature.BACKUP,
+                    8,
+                    BackupActions::restorable,
+                    (world, step) ->
+                            restore(world, world.shard(step), step.arguments().contains(PROMOTED))));
 
     private BackupActions() {}
 
-    private static boolean isPossible(World world, Shard shard) {
-        return shard.primary == world.main
-                && !world.remote.has(shard.name)
-                && world.main.has(shard.name)
-                && world.main.servesAll()
-                && world.main.missing().findAny().isEmpty();
+    private static Stream<Shard> atMain(World world) {
+        return world.shards().filter(shard -> shard.primary == world.main && world.main.has(shard.name));
     }
 
-    /** The writers continue, and each write that was readable before the backup stays owed. */
-    private static void backUpAndRestore(World world, Shard shard) {
+    private static void backUp(World world) {
         Path place = world.newPath("backup");
-        Set<String> before = LossChecks.scan(world.main, shard.name);
-        if (!world.run(world.main, "backup create %s", place).ok()
-                || !world.run(world.main, "shards remove %s --yes", shard).mayHaveChanged()) {
+        Map<Shard, Set<String>> before =
+                atMain(world).collect(Collectors.toMap(shard -> shard, shard -> LossChecks.readable(world, shard)));
+        Reply reply = world.run(world.main, "backup create %s", place);
+        if (reply.code() == Reply.KILLED) {
+            reply = world.run(world.main, "backup create %s", place);
+        }
+        if (reply.ok()) {
+            before.forEach((shard, keys) -> shard.backup = Optional.of(new Backup(place, keys)));
+        }
+    }
+
+    /** The shard's standby may be promoted while the shard is gone, as its arbiter would do. */
+    private static Stream<String> restorable(World world) {
+        return Choices.when(
+                world.main.isWhole(),
+                Choices.pairs(
+                        atMain(world).filter(shard -> shard.backup.isPresent() && !shard.needsRejoin),
+                        shard -> StandbyActions.isShipping(world, shard) ? Stream.of("", PROMOTED) : Stream.of("")));
+    }
+
+    /** A shard that is restored only in part, or is fenced, is left to the findings. */
+    private static boolean isDone(Reply restore) {
+        return restore.ok() || restore.code() == ExitCode.PARTLY.status();
+    }
+
+    /** The removal gives up the writes that are neither in the backup nor at a standby that is promoted. */
+    private static void restore(World world, Shard shard, boolean promotes) {
+        Backup backup = shard.backup.orElseThrow();
+        world.writers.round();
+        VersionChecks.check(world);
+        if (!world.run(world.main, "shards remove %s --yes", shard).mayHaveChanged()) {
             return;
         }
         world.writers.pause();
-        world.ledger.release(write -> write.shard().equals(shard.name) && !before.contains(write.key()));
-        shard.archive = Optional.empty();
+        Set<String> shipped = StandbyActions.keys(world.remote, shard.name);
+        if (promotes) {
+            StandbyActions.promote(world, shard);
+        }
+        boolean promoted = shard.primary != world.main;
+        Set<String> kept = promoted ? shipped : backup.keys();
+        world.ledger.release(write -> write.shard().equals(shard.name) && !kept.contains(write.key()));
+        shard.loseCopies();
+        String command = "backup restore " + backup.place() + " --only " + shard;
+        if (promoted) {
+            if (world.run(world.main, command).code() == Reply.KILLED) {
+                world.run(world.main, command);
+            }
+            return;
+        }
         RuleViolation.check(
-                Waiting.until(Waiting.LIMIT, () -> world.run(world.main, "backup restore %s --only %s", place, shard)
-                        .ok()),
+                Waiting.until(Waiting.LIMIT, () -> isDone(world.run(world.main, command))),
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "the backup of " + shard + " cannot be restored");
     }

@@ -49,8 +49,8 @@ final class Batch {
                 + result.failure()
                         .map(failure ->
                                 " FAILED " + describe(failure) + "\n  steps: " + OperatorStep.format(result.steps()))
-                        .orElse(" passed: " + result.steps().size() + " steps, " + result.acknowledgedWrites()
-                                + " acknowledged writes"));
+                        .orElse(" passed with " + result.acknowledgedWrites() + " acknowledged writes: "
+                                + OperatorStep.format(result.steps())));
         return result;
     }
 

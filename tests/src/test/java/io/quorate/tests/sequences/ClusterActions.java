@@ -1,12 +1,13 @@
 package io.quorate.tests.sequences;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.tests.simulation.RuleViolation;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -18,7 +19,7 @@ final class ClusterActions {
                     Feature.BASIC,
                     1,
                     world -> Choices.when(!world.main.exists(), Stream.of("1 1", "2 2", "3 1", "3 3", "4 3")),
-                    (world, step) -> world.bootstrap(
+                    (world, step) -> world.init(
                             world.main, Integer.parseInt(step.argument(0)), Integer.parseInt(step.argument(1)))),
             new Action("create", Feature.BASIC, 12, ClusterActions::creatable, ClusterActions::create),
             new Action(
@@ -27,6 +28,27 @@ final class ClusterActions {
                     1,
                     world -> Choices.when(world.main.exists(), Stream.of("")),
                     (world, step) -> HealthChecks.checkIfHealthy(world)),
+            new Action(
+                    "follow-status",
+                    Feature.BASIC,
+                    1,
+                    world -> Choices.when(world.main.exists(), Stream.of("")),
+                    (world, step) -> new Runbook(world).repair()),
+            new Action(
+                    "kill-commands",
+                    Feature.KILLS,
+                    10,
+                    world -> Choices.when(world.main.exists(), Stream.of(1, 2, 3, 4, 8, 16)),
+                    (world, step) -> world.killer.arm(Integer.parseInt(step.argument(0)))),
+            new Action(
+                    "grow",
+                    Feature.BASIC,
+                    1,
+                    world -> Choices.when(
+                            world.main.servesAll()
+                                    && world.main.members(Site.META).size() < 3,
+                            Stream.of("")),
+                    (world, step) -> grow(world)),
             new Action(
                     "snapshot",
                     Feature.ROUTINE,
@@ -55,7 +77,7 @@ final class ClusterActions {
                     Feature.MEMBERS,
                     5,
                     world -> Choices.pairs(changeable(world), shard -> newcomers(world, shard)),
-                    (world, step) -> addPeer(world, step.argument(0), step.argument(1))),
+                    (world, step) -> addPeer(world, step.argument(0), world.machine(step.argument(1)))),
             new Action(
                     "remove-peer",
                     Feature.MEMBERS,
@@ -97,13 +119,15 @@ final class ClusterActions {
                     6,
                     ClusterActions::unused,
                     (world, step) -> world.run(world.main, "nodes remove %s --yes", world.machine(step.argument(0)))),
-            new Action("failover", Feature.FAILOVER, 30, ClusterActions::failed, ClusterActions::failover),
+            new Action("disaster", Feature.RECOVERY, 2, ClusterActions::majorities, ClusterActions::disaster),
             new Action(
                     "recover",
                     Feature.RECOVERY,
                     15,
                     ClusterActions::recoverable,
                     (world, step) -> recover(world, world.machines(step.argument(0)))));
+
+    private static final String LAGGING = "lagging";
 
     private ClusterActions() {}
 
@@ -150,12 +174,16 @@ final class ClusterActions {
     }
 
     static void remove(World world, Shard shard) {
+        if (tryRemove(world, shard)) {
+            world.removed(shard);
+        }
+    }
+
+    static boolean tryRemove(World world, Shard shard) {
         boolean finishes = shard.primary.missing().noneMatch(shard.primary.members(shard.name)::contains);
         world.run(shard.primary, "shards remove %s --yes --timeout %s", shard, finishes ? "20s" : "3s");
         world.settle();
-        if (!shard.primary.has(shard.name)) {
-            world.removed(shard);
-        }
+        return !shard.primary.has(shard.name);
     }
 
     private static Stream<String> recreatable(World world) {
@@ -197,35 +225,54 @@ final class ClusterActions {
                         shard, members.stream().filter(other -> other != leaver).toList()));
     }
 
-    private static boolean addPeer(World world, String shard, String label) {
-        world.start(world.machine(label));
-        return world.run(
-                        world.main,
-                        "peers add %s %s",
-                        shard,
-                        world.machine(label).address())
+    /** Failover may be adding the same node, so a success proves a further voter only while it is off. */
+    static boolean addPeer(World world, String shard, Machine machine) {
+        world.start(machine);
+        boolean added = world.run(world.main, "peers add %s %s", shard, machine.address())
                 .ok();
+        if (added && !world.main.failsOver) {
+            world.main.declareVoters(shard, 1);
+        }
+        return added;
+    }
+
+    /** Gives each shard three members, as the operator does after a recovery. */
+    private static void grow(World world) {
+        for (String shard : world.main.shards().toList()) {
+            for (int size = world.main.members(shard).size(); size < 3; size++) {
+                newcomers(world, shard).findFirst().ifPresent(machine -> addPeer(world, shard, machine));
+                world.settle();
+            }
+        }
     }
 
     private static void removePeer(World world, OperatorStep step) {
-        world.run(world.main, "peers remove %s %s", step.argument(0), world.machine(step.argument(1)));
+        Machine leaver = world.machine(step.argument(1));
+        if (world.run(world.main, "peers remove %s %s", step.argument(0), leaver)
+                .mayHaveChanged()) {
+            world.main.declareVoters(step.argument(0), -1);
+            Destruction.accept(world, leaver);
+        }
     }
 
     private static void moveReplica(World world, OperatorStep step) {
-        if (addPeer(world, step.argument(0), step.argument(2))) {
+        if (addPeer(world, step.argument(0), world.machine(step.argument(2)))) {
             removePeer(world, step);
         }
     }
 
     private static Stream<String> replaceable(World world) {
-        return Choices.when(
-                world.main.servesAll(),
-                Choices.pairs(world.main.listed(), old -> old.isBlank() ? Stream.of(old) : world.main.spare()));
+        return Stream.of(world.main, world.remote)
+                .filter(Site::servesAll)
+                .flatMap(site -> Choices.pairs(site.listed(), old -> old.isBlank() ? Stream.of(old) : site.spare()));
     }
 
-    static void replace(World world, Machine old, Machine successor) {
+    private static void replace(World world, Machine old, Machine successor) {
         world.start(successor);
-        world.run(world.siteOf(old), "nodes replace %s %s", old, successor.address());
+        if (world.run(world.siteOf(old), "nodes replace %s %s", old, successor.address())
+                .mayHaveChanged()) {
+            Destruction.accept(world, old);
+        }
     }
 
     private static Stream<String> shardsOn(World world, Machine machine) {
@@ -243,29 +290,34 @@ final class ClusterActions {
                 .isEmpty()));
     }
 
-    private static Stream<String> failed(World world) {
+    /** Returns each way to lose half or more of the metadata's members, but not the last running node. */
+    private static Stream<String> majorities(World world) {
+        Site site = world.main;
+        int size = (site.members(Site.META).size() + 1) / 2;
         return Choices.when(
-                world.main.servesAll()
-                        && world.main.missing().count() == 1
-                        && world.main.spare().findAny().isPresent(),
-                world.main
-                        .missing()
-                        .filter(machine -> !machine.isUp()
-                                && shardsOn(world, machine).findAny().isPresent()));
+                site.isWhole() && site.working().count() > size,
+                Choices.pairs(
+                        Choices.subsets(site.members(Site.META).stream(), size)
+                                .filter(lost -> lost.split(",").length == size),
+                        lost -> Stream.of("", LAGGING)));
     }
 
-    /** Failover is on only during this step, so that the steps alone say which nodes were replaced. */
-    private static void failover(World world, OperatorStep step) {
-        Machine failed = world.machine(step.argument(0));
-        Machine spare = world.main.spare().findFirst().orElseThrow();
-        world.start(spare);
-        world.run(world.main, "nodes add %s", spare.address());
-        world.run(world.main, "failover enable --replace-after 1s --balance off");
-        Waiting.until(
-                Duration.ofSeconds(40),
-                () -> world.main.refresh() && world.main.listed().noneMatch(failed::equals));
-        world.run(world.main, "failover history");
-        world.run(world.main, "failover disable");
+    /** Survivors that lag were down for the last writes. */
+    private static void disaster(World world, OperatorStep step) {
+        List<Machine> lost = world.machines(step.argument(0));
+        if (step.arguments().contains(LAGGING)) {
+            List<Machine> survivors = world.main
+                    .working()
+                    .filter(machine -> !lost.contains(machine))
+                    .toList();
+            survivors.forEach(world::stop);
+            world.settle();
+            world.writers.round();
+            VersionChecks.check(world);
+            lost.forEach(world::stop);
+            survivors.forEach(world::start);
+        }
+        recover(world, lost);
     }
 
     private static Stream<String> recoverable(World world) {
@@ -290,14 +342,19 @@ final class ClusterActions {
         site.shards()
                 .filter(shard -> site.hasLostAllMembers(shard) || lost.containsAll(site.members(shard)))
                 .forEach(site.givenUp::add);
-        site.lastLost = lost;
+        lost.forEach(machine -> Destruction.loseChunks(world, machine));
         List<Reply> replies = new ArrayList<>();
+        if (world.killer.awaits("recover")) {
+            replies.add(world.run(site, "recover --lost %s --yes", lost)); // With --json it reports no progress.
+            world.settle();
+        }
         boolean done = Waiting.until(Waiting.GRACE, () -> {
-            Reply reply = world.run(site, "recover --lost %s --yes", lost);
+            Reply reply = world.run(site, "recover --lost %s --yes --json", lost);
             replies.add(0, reply);
             site.noteLostShards(reply);
             return reply.ok()
-                    || reply.code() == ExitCode.PARTLY.status() && !reply.text().contains("repeat");
+                    || reply.code() == ExitCode.PARTLY.status()
+                            && reply.json().findValues("failure").stream().allMatch(JsonNode::isNull);
         });
         RuleViolation.check(
                 done || surviving.isEmpty(),
@@ -306,7 +363,12 @@ final class ClusterActions {
         if (replies.stream().anyMatch(Reply::mayHaveChanged)) {
             world.ledger.announce(write ->
                     before.contains(write) && affected.contains(write.shard()) && !surviving.contains(write.key()));
+            lost.forEach(machine -> Destruction.accept(world, machine));
             world.shards().forEach(shard -> shard.arbiterConfirmed = false);
+            world.shards()
+                    .filter(shard -> affected.contains(shard.name))
+                    .forEach(shard -> shard.unread = Optional.empty());
+            site.declaredVoters.clear();
         }
     }
 }

@@ -1,10 +1,14 @@
 package io.quorate.tests.sequences;
 
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +44,37 @@ final class Disk {
                 .filter(Files::isRegularFile)
                 .map(file -> call(() -> Files.readString(file, StandardCharsets.ISO_8859_1)))
                 .collect(Collectors.joining("\n"));
+    }
+
+    /** Returns the writers' keys in all files under a path, which a running node may be changing. */
+    static Set<String> keys(Path root) {
+        Set<String> keys = new HashSet<>();
+        tree(root).filter(Files::isRegularFile).forEach(file -> keys.addAll(call(() -> keysInFile(file))));
+        return keys;
+    }
+
+    private static Set<String> keysInFile(Path file) throws IOException {
+        try {
+            byte[] bytes = Files.readAllBytes(file);
+            return WriteLedger.keysIn(new String(bytes, 0, contentLength(bytes), StandardCharsets.ISO_8859_1));
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return Set.of();
+        }
+    }
+
+    /** Leaves out the preallocated zeros at the end of a log. */
+    static int contentLength(byte[] bytes) {
+        int end = bytes.length;
+        while (end > 0 && bytes[end - 1] == 0) {
+            end--;
+        }
+        return end;
+    }
+
+    /** Replaces a file by a new one with one byte for each character, so that its other hard links stay as they are. */
+    static void rewrite(Path file, String contents) {
+        delete(file);
+        call(() -> Files.writeString(file, contents, StandardCharsets.ISO_8859_1));
     }
 
     static Stream<Path> tree(Path root) {

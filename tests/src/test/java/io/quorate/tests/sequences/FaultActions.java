@@ -2,9 +2,8 @@ package io.quorate.tests.sequences;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
@@ -20,6 +19,12 @@ final class FaultActions {
                     5,
                     world -> Choices.subsets(startable(world), 5),
                     (world, step) -> world.machines(step.argument(0)).forEach(world::start)),
+            new Action(
+                    "start-all",
+                    Feature.BASIC,
+                    1,
+                    world -> Choices.when(startable(world).findAny().isPresent(), Stream.of("")),
+                    (world, step) -> startable(world).toList().forEach(world::start)),
             new Action(
                     "swap",
                     Feature.BASIC,
@@ -37,21 +42,15 @@ final class FaultActions {
                     "rollback",
                     Feature.IMAGES,
                     2,
-                    world -> Choices.each(dispensable(world).filter(machine -> machine.image.isPresent())),
+                    world -> Choices.each(dispensable(world).filter(machine -> machine.hasImage)),
                     onMachine(FaultActions::rollback)),
             new Action(
                     "rollback-stopped",
                     Feature.IMAGES,
                     25,
-                    world -> Choices.each(
-                            dispensable(world).filter(machine -> machine.image.isPresent() && !machine.isUp())),
+                    world -> Choices.each(dispensable(world).filter(machine -> machine.hasImage && !machine.isUp())),
                     onMachine(FaultActions::rollback)),
-            new Action(
-                    "wipe",
-                    Feature.LOST_FILES,
-                    3,
-                    world -> Choices.each(dispensable(world)),
-                    onMachine(FaultActions::wipe)),
+            new Action("wipe", Feature.LOST_FILES, 3, FaultActions::wipeable, onMachine(FaultActions::wipe)),
             new Action(
                     "lose-files",
                     Feature.LOST_FILES,
@@ -106,16 +105,13 @@ final class FaultActions {
     }
 
     private static Stream<Machine> withImage(World world) {
-        return world.main.listed().filter(machine -> machine.image.isPresent());
+        return world.main.listed().filter(machine -> machine.hasImage);
     }
 
     /** Returns the machines without whose disks the cluster still has an intact copy of its metadata. */
     static Stream<Machine> dispensable(World world) {
-        return world.main
-                .listed()
-                .filter(machine -> !machine.isBlank())
-                .filter(machine -> world.main.members(Site.META).stream()
-                        .anyMatch(other -> other != machine && !other.damaged && !other.isBlank()));
+        return world.main.listed().filter(world.main::isOwn).filter(machine -> world.main.members(Site.META).stream()
+                .anyMatch(other -> other != machine && !other.damaged && world.main.isOwn(other)));
     }
 
     private static Path imageOf(Machine machine) {
@@ -134,58 +130,62 @@ final class FaultActions {
     private static void image(World world, Machine machine) {
         whileStopped(world, machine, () -> {
             Disk.image(machine.directory, imageOf(machine));
-            machine.image = Optional.of(Set.copyOf(machine.holds));
+            machine.hasImage = true;
         });
     }
 
     private static void rollback(World world, Machine machine) {
         whileStopped(world, machine, () -> {
-            destroyCopies(world, machine, machine.image.orElseThrow());
-            Disk.image(imageOf(machine), machine.directory);
+            world.shards()
+                    .filter(shard -> world.main.members(shard.name).contains(machine))
+                    .forEach(shard -> shard.wentBack = true);
+            Destruction.strike(world, machine, () -> Disk.image(imageOf(machine), machine.directory));
+            Destruction.loseChunks(world, machine);
         });
+    }
+
+    /** The only running member of a gossip shard is the likeliest victim, since it alone has the latest writes. */
+    private static Stream<String> wipeable(World world) {
+        return Choices.each(dispensable(world)
+                .flatMap(machine -> Collections.nCopies(writesAlone(world.main, machine) ? 8 : 1, machine).stream()));
+    }
+
+    private static boolean writesAlone(Site site, Machine machine) {
+        return site.shards()
+                .filter(shard -> site.placement(shard).orElseThrow().isGossip())
+                .anyMatch(shard -> site.members(shard).stream()
+                        .filter(site::works)
+                        .toList()
+                        .equals(List.of(machine)));
     }
 
     static void wipe(World world, Machine machine) {
         world.stop(machine);
-        destroyCopies(world, machine, Set.of());
-        Disk.delete(machine.directory);
+        Destruction.strike(world, machine, () -> Disk.delete(machine.directory));
+        Destruction.loseChunks(world, machine);
         machine.damaged = false;
         world.start(machine);
     }
 
     private static Stream<String> parts(Machine machine) {
-        return Stream.of("raft", "paxos", "gossip", "checkpoints", "shards", "ADDRESSES")
+        return Stream.of("raft", "engines/paxos", "engines/gossip", "checkpoints", "chunks", "shards", "ADDRESSES")
                 .filter(part -> Files.exists(machine.directory.resolve(part)));
     }
 
     private static void loseFiles(World world, OperatorStep step) {
         Machine machine = world.machine(step.argument(0));
         whileStopped(world, machine, () -> {
-            destroyCopies(world, machine, Set.of());
-            Disk.delete(machine.directory.resolve(step.argument(1)));
+            Destruction.strike(world, machine, () -> Disk.delete(machine.directory.resolve(step.argument(1))));
+            if (step.argument(1).equals("chunks")) {
+                Destruction.loseChunks(world, machine);
+            }
         });
     }
 
-    /** Releases the writes that may have been on this disk, and that no other member of their shard is known to have. */
-    static void destroyCopies(World world, Machine machine, Set<String> kept) {
-        world.machines().forEach(Machine::noteKeys);
-        machine.holds.retainAll(kept);
-        world.shards().forEach(shard -> {
-            List<Machine> members = shard.primary.members(shard.name);
-            world.ledger.release(write -> write.shard().equals(shard.name)
-                    && (machine.everHeld.contains(write.key())
-                            || write.site().machines.stream().noneMatch(any -> any.everHeld.contains(write.key())))
-                    && members.stream().noneMatch(member -> member.holds.contains(write.key())));
-            shard.arbiterConfirmed = false;
-        });
-        machine.damaged = true;
-        machine.image = Optional.empty();
-    }
-
-    /** Another node must hear of the new address. Standbys and arbiters are given fixed addresses. */
+    /** Another node must hear of the new address. Standbys and arbiters are given fixed addresses, most of which must stay. */
     private static Stream<String> movable(World world) {
         return Choices.when(
-                !world.remote.exists()
+                (!world.remote.exists() || world.main.listed().noneMatch(machine -> machine.moved))
                         && world.main.servesAll()
                         && world.main.working().count() > 2,
                 world.main.working());

@@ -20,7 +20,42 @@ final class FencingChecks {
         world.shards().forEach(shard -> {
             world.sites().forEach(site -> site.up().forEach(machine -> checkReplica(world, shard.name, machine)));
             checkFormerPrimary(world, shard);
+            shard.foreignKey.ifPresent(key -> checkHalf(world, shard, key));
+            world.main.listed().forEach(machine -> checkSecondCluster(world, shard, machine));
         });
+    }
+
+    private static void checkHalf(World world, Shard half, String key) {
+        if (half.primary.serves(half.name)) {
+            for (String command : List.of("kv get %s %s", "kv put %s %s foreign")) {
+                RuleViolation.check(
+                        !Reply.of(command.formatted(half, key) + " --timeout 2s --server " + half.primary.seeds())
+                                .ok(),
+                        Rule.ONE_WRITABLE_SIDE,
+                        () -> "'" + command.formatted(half, key) + "' succeeds, although the other half owns that key");
+            }
+        }
+    }
+
+    /** A node that has formed a new cluster must stop, since the cluster that lists it calls it. */
+    private static void checkSecondCluster(World world, Shard shard, Machine machine) {
+        Site site = world.main;
+        if (site.isOwn(machine) || !machine.claimsWrites(shard.name) || !site.serves(Site.META)) {
+            return;
+        }
+        RuleViolation.check(
+                Waiting.until(Waiting.GRACE, () -> {
+                    boolean tookIt = takesWrite(world, shard.name, machine);
+                    site.refresh();
+                    return !tookIt || site.isOwn(machine);
+                }),
+                Rule.ONE_WRITABLE_SIDE,
+                () -> machine + " has formed a second cluster, and takes writes to " + shard + " beside the first");
+    }
+
+    private static boolean takesWrite(World world, String shard, Machine machine) {
+        Optional<String> key = world.writers.probe(world.siteOf(machine), machine.address(), shard);
+        return key.filter(machine.keys(shard).orElse(Set.of())::contains).isPresent();
     }
 
     private static void checkReplica(World world, String shard, Machine machine) {
@@ -28,7 +63,7 @@ final class FencingChecks {
         List<Machine> informed = site.working()
                 .filter(other -> knowsSuccessor(site, shard, other, machine))
                 .toList();
-        if (informed.isEmpty() || !machine.claimsWrites(shard)) {
+        if (informed.isEmpty() || !site.isOwn(machine) || !machine.claimsWrites(shard)) {
             return;
         }
         boolean couldAskAtStart = world.justStarted.contains(machine)
@@ -36,9 +71,7 @@ final class FencingChecks {
                         .anyMatch(other ->
                                 !world.justStarted.contains(other) && site.firstSeeds.contains(other.address()));
         boolean fenced = Waiting.until(couldAskAtStart ? Duration.ZERO : Waiting.GRACE, () -> {
-            Optional<String> key = world.writers.probe(site, machine.address(), shard);
-            boolean tookIt =
-                    key.filter(machine.keys(shard).orElse(Set.of())::contains).isPresent();
+            boolean tookIt = takesWrite(world, shard, machine);
             site.refresh();
             return !tookIt || informed.stream().noneMatch(other -> knowsSuccessor(site, shard, other, machine));
         });

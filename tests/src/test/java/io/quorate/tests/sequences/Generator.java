@@ -61,7 +61,10 @@ final class Generator {
         }
         boolean standby = features.contains(Feature.STANDBY);
         return switch (step.action()) {
-            case "init" -> standby == Integer.parseInt(step.argument(0)) < 3;
+            case "init", "bootstrap" ->
+                standby == Integer.parseInt(step.argument(0)) < 3
+                        && step.action().equals("bootstrap") == features.contains(Feature.BOOTSTRAP)
+                        && !(standby && step.arguments().contains("gossip"));
             case "create" ->
                 !standby || step.argument(0).equals("s") && !step.argument(1).equals("gossip");
             default -> true;

@@ -3,6 +3,7 @@ package io.quorate.tests.sequences;
 import io.quorate.tests.simulation.RuleViolation;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,9 +19,6 @@ final class HandOverActions {
                     6,
                     (world, shard) -> StandbyActions.isShipping(world, shard) && shard.primary.serves(Site.META),
                     HandOverActions::switchOver));
-
-    /** Divides the writers' keys about evenly. */
-    private static final String BOUNDARY = "k3";
 
     private HandOverActions() {}
 
@@ -38,6 +36,10 @@ final class HandOverActions {
         if (reply.ok() || !reply.mayHaveChanged()) {
             return reply.ok();
         }
+        if (reply.code() == Reply.KILLED) {
+            world.settle();
+            world.writers.round();
+        }
         if (world.run(site, "%s --yes", command).ok()) {
             return true;
         }
@@ -54,11 +56,16 @@ final class HandOverActions {
     private static void switchOver(World world, Shard shard) {
         Site successor = world.secondary(shard);
         world.ledger.unfence(shard.name);
-        boolean finished = finish(world, shard.primary, "standby switchover " + shard + " " + successor.seeds());
+        boolean finished = finish(
+                world,
+                shard.primary,
+                "standby switchover " + shard + " " + successor.seeds()
+                        + (shard.unread.isPresent() ? " --end-slots" : ""));
         world.settle();
         if (finished || successor.serves(shard.name) && !successor.isStandby(shard.name)) {
             world.ledger.fence(shard.name, shard.primary);
             shard.primary = successor;
+            shard.unread = Optional.empty();
             shard.hasArbiter &= finished;
             shard.arbiterConfirmed &= finished;
         }
@@ -73,7 +80,7 @@ final class HandOverActions {
         if (!finish(
                 world,
                 world.main,
-                "shards split " + shard + " --at " + BOUNDARY + " --into " + String.join(",", halves)
+                "shards split " + shard + " --at " + WriteLedger.BOUNDARY + " --into " + String.join(",", halves)
                         + archives.map(root -> " --archive " + root).orElse(""))) {
             return;
         }
@@ -83,15 +90,22 @@ final class HandOverActions {
         world.settle();
         Set<String> held = StandbyActions.keys(world.main, shard.name);
         for (String name : halves) {
-            Predicate<String> owns = key -> name.equals(halves.get(key.compareTo(BOUNDARY) < 0 ? 0 : 1));
+            Predicate<String> owns = key -> name.equals(halves.get(key.compareTo(WriteLedger.BOUNDARY) < 0 ? 0 : 1));
             RuleViolation.check(
-                    LossChecks.scan(world.main, name).containsAll(held),
+                    LossChecks.scan(world.main, name, shard.application)
+                            .containsAll(held.stream().filter(owns).toList()),
                     Rule.NO_SILENT_LOSS,
                     () -> name + " lacks writes of " + shard);
             Shard half = world.created(name, shard.application);
             half.archive = archives.map(root -> root.resolve(name));
             shard.expiring.stream().filter(owns).forEach(half.expiring::add);
-            world.ledger.move(owns.and(held::contains), name);
+            half.versions.putAll(shard.versions);
+            half.wentBack = shard.wentBack;
+            half.unread = shard.unread.map(ofOldSlot -> new HashSet<>());
+            if (shard.application.equals("kv")) {
+                half.foreignKey = held.stream().filter(owns.negate()).min(String::compareTo);
+            }
+            world.ledger.move(write -> write.shard().equals(shard.name) && owns.test(write.key()), name);
         }
         world.splitNames.add(shard.name);
         ClusterActions.remove(world, shard);

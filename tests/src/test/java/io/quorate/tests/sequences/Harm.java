@@ -13,21 +13,28 @@ enum Harm {
     TRUNCATE,
     DELETE;
 
-    /** Strikes in the middle of the content, which leaves out a segment's header and its preallocated zeros. */
+    /** Strikes in the middle of the content. */
     void apply(Path file) {
-        Disk.call(() -> {
-            byte[] bytes = Files.readAllBytes(file);
-            int end = bytes.length;
-            while (end > 0 && bytes[end - 1] == 0) {
-                end--;
-            }
-            int middle = (end + (file.toString().endsWith(".wal") && end > 4096 ? 4096 : 0)) / 2;
-            if (this == DELETE || bytes.length == 0) {
-                return Files.deleteIfExists(file);
-            }
-            bytes[middle] ^= 0x10;
-            return Files.write(file, this == FLIP ? bytes : Arrays.copyOf(bytes, middle));
-        });
+        apply(file, 0.5);
+    }
+
+    /**
+     * Returns the offset at which it struck.
+     *
+     * @param place from 0 to 1 within the content, which leaves out a segment's header and its preallocated zeros
+     */
+    int apply(Path file, double place) {
+        byte[] bytes = Disk.call(() -> Files.readAllBytes(file));
+        int end = Disk.contentLength(bytes);
+        int start = file.toString().endsWith(".wal") && end > 4096 ? 4096 : 0;
+        int offset = start + (int) ((end - start) * place);
+        if (this == DELETE || bytes.length == 0) {
+            Disk.delete(file);
+        } else {
+            bytes[offset] ^= 0x10;
+            Disk.call(() -> Files.write(file, this == FLIP ? bytes : Arrays.copyOf(bytes, offset)));
+        }
+        return offset;
     }
 
     /** Returns the newest file of each kind among those whose relative paths match. A kind is a path without its ids and numbers. */

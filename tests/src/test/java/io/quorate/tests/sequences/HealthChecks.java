@@ -22,12 +22,14 @@ final class HealthChecks {
             defects.clear();
             healthy[0] = world.sites()
                     .allMatch(site -> site.up().findAny().isPresent()
-                            && world.run(site, "status --timeout 5s").ok());
+                            && world.status(site).healthy());
             if (healthy[0]) {
                 world.writers.pause();
                 world.sites().forEach(Site::refresh);
                 world.shards().forEach(shard -> defect(world, shard, markers)
                         .ifPresent(defect -> defects.add(shard + ": " + defect)));
+                world.sites().forEach(site -> site.shards()
+                        .forEach(shard -> site.missingVoters(shard).ifPresent(defects::add)));
                 if (defects.isEmpty()) {
                     world.sites()
                             .map(site -> world.run(site, "verify"))
@@ -72,7 +74,9 @@ final class HealthChecks {
                 && !StandbyActions.restoredKeys(world, shard).contains(marker)) {
             return Optional.of("a restore of its archive lacks a new write");
         }
-        return StateActions.unexpired(shard);
+        return StateActions.unexpired(shard)
+                .or(() -> StateActions.undelivered(world, shard))
+                .or(() -> StripeActions.defect(world, shard));
     }
 
     private static boolean areEqual(List<Machine> copies, Shard shard, String marker) {
@@ -84,7 +88,7 @@ final class HealthChecks {
     }
 
     private static boolean arbiterIs(World world, Site site, Shard shard, String state) {
-        String text = world.run(site, "standby arbiter status %s", shard).text();
-        return text.contains(state) && !text.contains("PROBLEM");
+        Reply reply = world.run(site, "standby arbiter status %s --json", shard);
+        return reply.ok() && reply.json().at("/arbiter/state").asText().equals(state);
     }
 }

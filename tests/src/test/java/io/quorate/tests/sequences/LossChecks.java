@@ -13,34 +13,38 @@ final class LossChecks {
     static List<WriteLedger.Write> unreadable(World world) {
         List<WriteLedger.Write> owed = world.ledger.owed();
         Set<String> readable = new HashSet<>();
-        world.shards().forEach(shard -> readable.addAll(scan(shard.primary, shard.name)));
+        world.shards().forEach(shard -> readable.addAll(readable(world, shard)));
         return owed.stream().filter(write -> !readable.contains(write.key())).toList();
     }
 
-    static Set<String> scan(Site site, String shard) {
-        String options = " --timeout 1m --server " + site.seeds();
-        Reply scanned = Reply.of("kv scan " + shard + " --limit 100000" + options);
-        Reply reply = scanned.text().contains("use 'quorate app'")
-                ? Reply.of("app query " + shard + " all" + options)
-                : scanned;
+    /** Returns the shard's keys and the names of its intact files. */
+    static Set<String> readable(World world, Shard shard) {
+        Set<String> keys = new HashSet<>(scan(shard.primary, shard.name, shard.application));
+        StripeActions.readable(world, shard).forEach(keys::add);
+        return keys;
+    }
+
+    static Set<String> scan(Site site, String shard, String application) {
+        String query = application.equals("kv") ? "kv scan %s --limit 100000" : "app query %s all";
+        Reply reply = Reply.of(query.formatted(shard) + " --timeout 1m --server " + site.seeds());
         RuleViolation.check(reply.ok(), Rule.THERE_IS_A_WAY_ON, () -> shard + " cannot be read: " + reply.text());
         return WriteLedger.keysIn(reply.text());
     }
 
-    /** Stops all nodes, and searches their files for the unreadable writes. */
+    /** Stops all nodes, and searches their files for the unreadable writes. A search cannot tell whether the chunks of a file are there. */
     static void check(World world, List<WriteLedger.Write> unreadable) {
         if (unreadable.isEmpty()) {
             return;
         }
         world.machines().forEach(world::stop);
-        Set<String> stored = new HashSet<>();
-        world.machines().forEach(machine -> stored.addAll(WriteLedger.keysIn(Disk.contents(machine.directory))));
+        Set<String> stored = new HashSet<>(world.fileNames);
+        world.machines().forEach(machine -> stored.addAll(Disk.keys(machine.directory)));
         requireNone(
                 world,
                 Rule.LAST_COPY_IS_KEPT,
                 "are on no disk",
                 unreadable.stream()
-                        .filter(write -> !stored.contains(write.key()))
+                        .filter(write -> !stored.contains(write.key()) && !world.ledger.isDestroyed(write))
                         .toList());
         requireNone(
                 world,

@@ -8,8 +8,12 @@ import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.kv.KvResult;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.merge.MergeQuery;
@@ -45,9 +49,14 @@ final class Machine {
     final Set<String> holds = new HashSet<>();
     /** All keys that were ever seen on this disk. */
     final Set<String> everHeld = new HashSet<>();
-    /** The keys in its disk image, if it has one. */
-    Optional<Set<String>> image = Optional.empty();
-    /** Whether a fault has changed its files, so that the node may refuse to start. */
+    /** The keys whose last copy a fault destroyed on this disk. */
+    final Set<String> destroyed = new HashSet<>();
+    /** The section of that name in its configuration. */
+    Optional<BootstrapPlan> bootstrap = Optional.empty();
+
+    boolean hasImage;
+    boolean moved;
+    /** Whether a fault has changed its files since the cluster was last healthy. It limits further faults; the operator does not know it. */
     boolean damaged;
     /** Whether its last start was refused. */
     boolean refusesToStart;
@@ -74,6 +83,7 @@ final class Machine {
     }
 
     void changeAddress() {
+        moved = true;
         address = freeAddress();
     }
 
@@ -98,6 +108,10 @@ final class Machine {
         return !status.path("cluster").isTextual();
     }
 
+    String cluster() {
+        return status.path("cluster").asText();
+    }
+
     String peer() {
         return status.path("peer").asText();
     }
@@ -108,7 +122,7 @@ final class Machine {
             process.orElseThrow().resume();
             frozen = false;
         } else {
-            server = Optional.of(NodeMain.start(name, address, directory));
+            server = Optional.of(NodeMain.start(name, address, directory, bootstrap));
             admin = Optional.of(new AdminClient(Optional.empty()));
         }
         refresh();
@@ -146,7 +160,15 @@ final class Machine {
         }
     }
 
+    /** Restarts a node that asks for it, as {@code quorate node} does. */
     void refresh() {
+        if (server.filter(running -> NodeModules.awaitsRestart(running.node())).isPresent()) {
+            stop();
+            Disk.call(() -> {
+                start();
+                return this;
+            });
+        }
         call("status", DescriptorJson.object()).ifPresent(answer -> status = answer);
     }
 
@@ -177,6 +199,17 @@ final class Machine {
 
     /** Reads the keys of this node's own replica, if it has one that answers. */
     Optional<Set<String>> keys(String shard) {
+        return queryAll(shard).map(WriteLedger::keysInBase64);
+    }
+
+    /** The same with their versions, for a {@code kv} shard that has a leader. */
+    Optional<List<KvEntry>> entries(String shard) {
+        return queryAll(shard)
+                .map(answer -> KvResult.decode(Bytes.wrap(Base64.getDecoder().decode(answer))))
+                .map(page -> ((KvResult.Page) page).entries());
+    }
+
+    private Optional<String> queryAll(String shard) {
         return replica(shard)
                 .map(replica -> replica.isGossip() ? ALL_GOSSIP_KEYS : ALL_KEYS)
                 .flatMap(query -> call(
@@ -185,7 +218,7 @@ final class Machine {
                                 .put("shard", shard)
                                 .put("timeoutMillis", CALL.toMillis())
                                 .put("query", Base64.getEncoder().encodeToString(query.toArray()))))
-                .map(answer -> WriteLedger.keysInBase64(answer.path("answer").asText()));
+                .map(answer -> answer.path("answer").asText());
     }
 
     /** Brings {@link #holds} up to date, if the node is up. */

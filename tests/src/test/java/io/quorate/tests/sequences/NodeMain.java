@@ -2,6 +2,7 @@ package io.quorate.tests.sequences;
 
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
@@ -12,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** Starts a node with small buffers, in the test's JVM or as a process of its own. */
 public final class NodeMain {
@@ -30,17 +32,23 @@ public final class NodeMain {
 
     /** Takes the node's name, address and data directory, and runs until the parent process ends. */
     public static void main(String[] args) throws IOException {
-        start(args[0], args[1], Path.of(args[2]));
+        start(args[0], args[1], Path.of(args[2]), Optional.empty());
         System.out.println(STARTED);
         System.in.readAllBytes();
         Runtime.getRuntime().halt(0);
     }
 
-    static QuorateServer start(String name, String address, Path directory) throws IOException {
+    static QuorateServer start(String name, String address, Path directory, Optional<BootstrapPlan> bootstrap)
+            throws IOException {
         NodeBuilder node = QuorateNode.builder(name, address, directory)
                 .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new)))
                 .memory(RocksDbMemory.local())
                 .raft(RatisSettings.manyShards().withElectionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1400)));
+        bootstrap.ifPresent(plan -> {
+            node.bootstrap(plan.peers());
+            plan.shards()
+                    .forEach(shard -> node.initialShard(shard.name().value(), shard.application(), shard.engine()));
+        });
         return QuorateServer.builder(node)
                 .failover(HEALTH)
                 .drainTimeout(Duration.ofMillis(1))

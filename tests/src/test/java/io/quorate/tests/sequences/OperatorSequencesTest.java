@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Random sequences of commands and faults keep every {@link Rule}. CONTRIBUTING.md lists the properties that select them. */
+/** Scripted and random sequences of commands and faults keep every {@link Rule}. CONTRIBUTING.md lists the properties that select them. */
 class OperatorSequencesTest {
     private static final int MANY = 200;
 
@@ -27,10 +27,16 @@ class OperatorSequencesTest {
 
     @Test
     @Tag("chaos")
-    void manySeedsKeepTheRulesAndReachEveryAction() {
+    void manySeedsKeepTheRulesAndReachEveryPairAndAction() {
         List<Sequence.Result> results = Batch.run(seeds(MANY));
 
         assertThat(results).allMatch(result -> result.acknowledgedWrites() > 0);
+        if (System.getProperty("quorate.seed") == null && results.size() >= PairSchedule.SEEDS.size()) {
+            assertThat(PairSchedule.missingPairs(
+                            results.stream().map(Sequence.Result::features).toList()))
+                    .as("the pairs of features that no seed has run")
+                    .isEmpty();
+        }
         if (results.size() >= MANY) {
             assertThat(results.stream()
                             .flatMap(result -> result.succeeded().stream())
@@ -51,6 +57,6 @@ class OperatorSequencesTest {
         return Stream.of(chosen.orElse("1").split(","))
                 .map(Long::valueOf)
                 .flatMap(first -> LongStream.range(first, first + count).boxed())
-                .map(seed -> () -> Sequence.generate(seed, Integer.getInteger("quorate.actions", 20)));
+                .map(seed -> () -> Sequence.generate(seed, Integer.getInteger("quorate.actions", 16)));
     }
 }

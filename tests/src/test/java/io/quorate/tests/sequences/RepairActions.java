@@ -1,62 +1,119 @@
 package io.quorate.tests.sequences;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Damage to single files, and its repair. */
+/** Damage to the files of one shard's replicas, and its repair. */
 final class RepairActions {
-    private static final Map<String, String> FILES = new TreeMap<>(Map.of(
-            "raft-log",
-            "raft/.*/log_.*",
-            "vote",
-            ".*/quorate-vote",
-            "paxos-log",
-            "engines/paxos/.*wal",
-            "gossip-log",
-            "engines/gossip/.*wal",
-            "checkpoint",
-            "(raft|checkpoints)/.*(sst|rows)",
-            "shard-file",
-            "shards/.*shard"));
+    private static final String CHECKPOINT = "checkpoint";
+    private static final String LOG = "log";
 
     static final List<Action> ALL = List.of(
             new Action(
                     "damage",
-                    Feature.LOST_FILES,
+                    Feature.DAMAGE,
                     6,
-                    world -> Choices.pairs(FaultActions.dispensable(world), RepairActions::targets),
-                    RepairActions::damage),
+                    world -> Choices.pairs(FaultActions.dispensable(world), machine -> targets(world, machine)),
+                    (world, step) -> damage(
+                            world,
+                            world.machines(step.argument(0)),
+                            step.argument(1),
+                            step.argument(2),
+                            Harm.valueOf(step.argument(3)))),
+            new Action(
+                    "damage-all",
+                    Feature.DAMAGE,
+                    2,
+                    world -> Choices.each(world.shards().filter(shard -> isReplicated(world, shard))),
+                    (world, step) ->
+                            damage(world, world.main.members(step.argument(0)), step.argument(0), LOG, Harm.FLIP)),
             new Action(
                     "repair",
-                    Feature.LOST_FILES,
-                    6,
+                    Feature.BASIC,
+                    2,
                     world -> Choices.when(world.main.serves(Site.META), Stream.of("")),
-                    (world, step) -> repair(world, world.main)));
+                    (world, step) -> repair(world, world.main, "repair --scrub")));
 
     private RepairActions() {}
 
-    private static Stream<String> targets(Machine machine) {
+    private static boolean isReplicated(World world, Shard shard) {
+        List<Machine> members = world.main.members(shard.name);
+        return members.size() > 1 && members.stream().allMatch(world.main::works);
+    }
+
+    private static Stream<String> targets(World world, Machine machine) {
         return Choices.pairs(
-                FILES.keySet().stream().filter(kind -> Disk.tree(machine.directory)
-                        .anyMatch(file ->
-                                machine.directory.relativize(file).toString().matches(FILES.get(kind)))),
-                kind -> Stream.of(Harm.values()));
+                world.main.shards().filter(shard -> world.main.members(shard).contains(machine)),
+                shard -> Choices.pairs(
+                        Stream.of(LOG, "vote", CHECKPOINT, "shard-file")
+                                .filter(part ->
+                                        !files(world, machine, shard, part).isEmpty()),
+                        part -> Stream.of(Harm.values())));
     }
 
-    private static void damage(World world, OperatorStep step) {
-        Machine machine = world.machine(step.argument(0));
-        FaultActions.whileStopped(world, machine, () -> {
-            FaultActions.destroyCopies(world, machine, Set.of());
-            Harm.kinds(machine.directory, FILES.get(step.argument(1)))
-                    .values()
-                    .forEach(Harm.valueOf(step.argument(2))::apply);
-        });
+    private static List<Path> files(World world, Machine machine, String shard, String part) {
+        Site.Placement placed = world.main.placement(shard).orElseThrow();
+        String own = "(raft|engines|checkpoints)/.*" + placed.group() + ".*";
+        String pattern =
+                switch (part) {
+                    case LOG -> placed.engine().equals("paxos") ? "engines/paxos/.*wal" : own + "(/log_.*|wal)";
+                    case "vote" -> own + "quorate-vote";
+                    case CHECKPOINT -> own + "(sst|rows)";
+                    default -> "shards/" + shard + ".shard";
+                };
+        return Disk.tree(machine.directory)
+                .filter(file -> Files.isRegularFile(file)
+                        && machine.directory.relativize(file).toString().matches(pattern))
+                .sorted()
+                .toList();
     }
 
-    static void repair(World world, Site site) {
-        world.run(site, "repair --scrub --timeout 8s");
+    /** Damages each machine at another place of its file, while all of them are stopped. */
+    private static void damage(World world, List<Machine> machines, String shard, String part, Harm harm) {
+        List<Machine> running = machines.stream().filter(Machine::isUp).toList();
+        machines.forEach(world::stop);
+        for (Machine machine : machines) {
+            double place = (machines.indexOf(machine) + 1.0) / (machines.size() + 1);
+            List<Path> files = files(world, machine, shard, part);
+            Stream<Path> struck = part.equals(CHECKPOINT)
+                    ? files.stream()
+                    : files.stream()
+                            .max(Comparator.comparing(file -> Disk.keys(file).size()))
+                            .stream();
+            Destruction.strike(world, machine, () -> struck.forEach(file -> harm(world, file, part, harm, place)));
+        }
+        running.forEach(world::start);
+    }
+
+    /**
+     * A checksum covers a record of a log, but the whole of a checkpoint's file. The keys under the checksum that breaks are overwritten too,
+     * so that a search of the disk finds exactly the intact ones.
+     */
+    private static void harm(World world, Path file, String part, Harm harm, double place) {
+        String before = Disk.contents(file);
+        Disk.rewrite(file, before);
+        int offset = harm.apply(file, place);
+        Set<String> spoiled = part.equals(LOG) ? world.ledger.keysNear(before, offset) : WriteLedger.keysIn(before);
+        if (Files.exists(file)) {
+            String after = Disk.contents(file);
+            for (String key : spoiled) {
+                after = after.replace(key, "K" + key.substring(1));
+            }
+            Disk.rewrite(file, after);
+        }
+    }
+
+    /** The command says that the refill of a wiped node loses what only its disk had. */
+    static Reply repair(World world, Site site, String command) {
+        List<Machine> wiped = site.missing().filter(Machine::isBlank).toList();
+        Reply reply = world.run(site, "%s --timeout 10s", command);
+        if (reply.code() != Reply.KILLED && reply.mayHaveChanged()) {
+            wiped.forEach(machine -> world.ledger.announce(write -> machine.destroyed.contains(write.key())));
+        }
+        return reply;
     }
 }

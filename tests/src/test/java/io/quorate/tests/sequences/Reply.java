@@ -1,19 +1,55 @@
 package io.quorate.tests.sequences;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.MissingNode;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.command.support.ExitCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.List;
 import java.util.stream.Stream;
+import picocli.CommandLine;
 
 /** A command's exit code, with its standard output and error. */
 record Reply(int code, String text) {
+    /** The exit code of a process that got SIGKILL. */
+    static final int KILLED = 137;
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
     static Reply of(String line) {
-        String[] words = line.split(" +");
         StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text, true);
-        int code = Main.commandLineFor(words).setOut(out).setErr(out).execute(words);
+        return of(line, text, new PrintWriter(text, true));
+    }
+
+    /** @param errors writes to {@code text} */
+    static Reply of(String line, StringWriter text, PrintWriter errors) {
+        String[] words = line.split(" +");
+        int code = Main.commandLineFor(words)
+                .setOut(new PrintWriter(text, true))
+                .setErr(errors)
+                .execute(words);
         return new Reply(code, text.toString().strip());
+    }
+
+    /** Returns the command's line, with {@code --yes} if it could ask for a confirmation. */
+    static String confirmed(List<String> words) {
+        CommandLine command = Main.commandLineFor(words.toArray(String[]::new));
+        for (int i = 0; i < words.size() && command.getSubcommands().containsKey(words.get(i)); i++) {
+            command = command.getSubcommands().get(words.get(i));
+        }
+        boolean asks = command.getCommandSpec().findOption("--yes") != null && !words.contains("--yes");
+        return String.join(" ", words) + (asks ? " --yes" : "");
+    }
+
+    /** Returns the answer to {@code --json}, or a missing node if there is none. */
+    JsonNode json() {
+        return text.lines()
+                .filter(line -> line.startsWith("{"))
+                .findFirst()
+                .map(line -> Disk.call(() -> JSON.readTree(line)))
+                .orElse(MissingNode.getInstance());
     }
 
     boolean ok() {

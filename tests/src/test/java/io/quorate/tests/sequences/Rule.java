@@ -4,12 +4,14 @@ package io.quorate.tests.sequences;
 enum Rule {
     /** An acknowledged write is readable, or a command or {@code status} has announced its loss. */
     NO_SILENT_LOSS,
-    /** A replica that can reach a node that knows of its successor acknowledges nothing. */
+    /** A replica that can reach a node that knows of its successor acknowledges nothing, and a half of a split serves only its own keys. */
     ONE_WRITABLE_SIDE,
-    /** If {@code status} exits with 0, the replicas are equal, and each archive, standby and arbiter works. */
+    /** If {@code status} exits with 0, the replicas are equal, no voter or chunk is missing, and each archive, standby, arbiter and slot works. */
     HEALTHY_MEANS_HEALTHY,
     /** Nothing deletes the last copy of an acknowledged write, unless the operator asked for that. */
     LAST_COPY_IS_KEPT,
-    /** The steps that the messages and the manual name lead back to a healthy cluster. */
-    THERE_IS_A_WAY_ON
+    /** The actions of the findings lead back to a healthy cluster. */
+    THERE_IS_A_WAY_ON,
+    /** A version that a client has read never comes to stand for another write to that shard. */
+    VERSIONS_ARE_UNIQUE
 }

@@ -1,106 +1,102 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.tests.simulation.RuleViolation;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 
-/** Ends a sequence as an operator would: starts every machine, then follows the messages and the manual until all sites are healthy. */
+/** Acts as an operator who starts every machine, and then follows the actions of the findings until all sites are healthy. */
 final class Runbook {
     private final World world;
-    private final Remedies remedies;
-    private final List<String> complaints = new ArrayList<>();
+    private final Remedies remedies = new Remedies(System::nanoTime);
+    private List<Finding> findings = List.of();
+    private boolean healthy;
     private List<WriteLedger.Write> unreadable = List.of();
 
     Runbook(World world) {
         this.world = world;
-        this.remedies = new Remedies(world);
     }
 
+    /** Ends a sequence. */
     void repairAndCheck() {
+        startAll();
+        // A node that has just returned may need a moment to report what it has.
+        Waiting.until(Waiting.GRACE, () -> {
+            followFindings();
+            unreadable = LossChecks.unreadable(world);
+            return unreadable.stream().allMatch(world.ledger::isAnnounced);
+        });
+        FencingChecks.check(world);
+        VersionChecks.check(world);
+        LossChecks.check(world, unreadable);
+    }
+
+    void repair() {
+        startAll();
+        followFindings();
+    }
+
+    private void startAll() {
         world.justStarted.clear();
         FaultActions.down(world).toList().forEach(world::start);
         world.settle();
         // A lost node refuses to start, and its report needs a cluster that is up by then.
         FaultActions.down(world).toList().forEach(world::start);
-        FaultActions.down(world).toList().forEach(remedies::salvageStranded);
         world.writers.round();
         FencingChecks.check(world);
-        // A node that has just returned may need a moment to report what it has.
-        Waiting.until(Waiting.GRACE, () -> {
-            RuleViolation.check(
-                    Waiting.until(Waiting.LIMIT.multipliedBy(2), this::repair),
-                    Rule.THERE_IS_A_WAY_ON,
-                    () -> String.join("\n", complaints));
-            unreadable = LossChecks.unreadable(world);
-            return unreadable.stream().allMatch(world.ledger::isAnnounced);
+        VersionChecks.check(world);
+    }
+
+    private void followFindings() {
+        Waiting.until(Waiting.LIMIT.multipliedBy(4), () -> {
+            takeStep();
+            return healthy || remedies.areExhausted();
         });
-        LossChecks.check(world, unreadable);
+        RuleViolation.check(
+                healthy,
+                Rule.THERE_IS_A_WAY_ON,
+                () -> "the actions of these findings do not end them:\n"
+                        + findings.stream().map(Finding::toString).collect(Collectors.joining("\n")));
+        world.machines().forEach(machine -> machine.damaged = false);
+        world.shards().forEach(shard -> shard.files.values().forEach(lost -> lost.clear()));
     }
 
-    private boolean repair() {
-        complaints.clear();
+    private void takeStep() {
         world.settle();
-        world.sites().forEach(this::replaceLostDisks);
-        world.shards().forEach(this::repairShard);
-        if (complaints.isEmpty() && HealthChecks.checkIfHealthy(world)) {
-            return true;
-        }
-        world.sites().forEach(this::followStatus);
-        return false;
+        world.shards().forEach(this::replaceIfLost);
+        findings = world.sites()
+                .flatMap(site -> world.status(site).findings().stream())
+                .filter(Finding::needsOperator)
+                .toList();
+        healthy = findings.isEmpty() && HealthChecks.checkIfHealthy(world);
+        List<Finding.Subject> subjects = findings.stream().map(Finding::subject).toList();
+        remedies.next(subjects).ifPresent(step -> {
+            boolean saved = false;
+            if (step.action().kind() == NextAction.Kind.START_NODE) {
+                step.subject().site().named(step.action().node()).ifPresent(world::start);
+            } else {
+                saved = new AdvisedCommand(world, step, subjects).run();
+            }
+            remedies.done(step, saved);
+        });
     }
 
-    private void replaceLostDisks(Site site) {
-        site.missing()
-                .filter(machine -> machine.damaged && !machine.isUp())
-                .toList()
-                .forEach(machine -> FaultActions.wipe(world, machine));
-        List<Machine> blank = site.missing().filter(Machine::isBlank).toList();
-        if (blank.isEmpty()) {
-            return;
-        }
-        if (site.servesAll()) {
-            blank.forEach(machine -> ClusterActions.replace(world, machine, machine));
-        } else if (!site.shards().allMatch(site::hasQuorum)) {
-            ClusterActions.recover(world, blank);
-        }
-        world.settle();
-    }
-
-    private void repairShard(Shard shard) {
-        if (hasNoSurvivor(world.secondary(shard), shard)) {
+    /** Does what {@code recover} advises for a shard without a survivor. That announces its loss, but gives up no copy of a write. */
+    private void replaceIfLost(Shard shard) {
+        if (world.secondary(shard).hasLostAllMembers(shard.name)) {
             StandbyActions.removeSecondary(world, shard);
             StandbyActions.createStandby(world, shard);
-        } else if (hasNoSurvivor(shard.primary, shard)) {
+        } else if (shard.primary.hasLostAllMembers(shard.name)) {
+            Site lost = shard.primary;
             if (shard.needsRejoin) {
                 world.run(world.secondary(shard), "standby arbiter remove %s --yes", shard);
             }
             if (shard.attached || shard.needsRejoin) {
                 StandbyActions.promote(world, shard);
             }
-            if (hasNoSurvivor(shard.primary, shard)) {
-                ClusterActions.remove(world, shard);
+            if (shard.primary == lost && ClusterActions.tryRemove(world, shard)) {
+                world.forget(shard);
             }
-        } else if (shard.needsRejoin) {
-            StandbyActions.rejoin(world, shard);
         }
-        if (shard.needsRejoin) {
-            complaints.add("the former primary of " + shard + " cannot be rejoined");
-        }
-    }
-
-    private static boolean hasNoSurvivor(Site site, Shard shard) {
-        return site.hasLostAllMembers(shard.name);
-    }
-
-    private void followStatus(Site site) {
-        Reply status = world.run(site, "status --timeout 5s");
-        if (!status.ok()) {
-            complaints.add(status.text()
-                    .lines()
-                    .filter(line -> line.startsWith("cluster"))
-                    .findFirst()
-                    .orElse(status.text()));
-        }
-        remedies.apply(site, status.text());
     }
 }

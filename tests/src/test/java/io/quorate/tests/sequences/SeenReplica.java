@@ -2,10 +2,13 @@ package io.quorate.tests.sequences;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.topology.Role;
+import java.util.Collections;
 import java.util.List;
 
 /** What a node reports of one of its replicas. Members are peer ids. */
-record SeenReplica(long generation, String engine, boolean leads, boolean standby, List<String> members, long lsn) {
+record SeenReplica(
+        long generation, String engine, boolean leads, boolean standby, List<String> members, int voters, long lsn) {
     static SeenReplica of(JsonNode json) {
         return new SeenReplica(
                 json.path("generation").asLong(),
@@ -13,7 +16,12 @@ record SeenReplica(long generation, String engine, boolean leads, boolean standb
                 json.path("leads").asBoolean(),
                 json.path("standby").asBoolean(),
                 json.path("peers").findValuesAsText("id"),
+                votersAmong(json.path("peers")),
                 json.path("appliedLsn").asLong());
+    }
+
+    static int votersAmong(JsonNode peers) {
+        return Collections.frequency(peers.findValuesAsText("role"), Role.VOTER.name());
     }
 
     boolean isGossip() {

@@ -4,7 +4,10 @@ import io.quorate.tests.simulation.RuleViolation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Runs one sequence on new nodes, with the checks after each step and at the end. */
 final class Sequence {
@@ -18,6 +21,12 @@ final class Sequence {
             List<String> succeeded,
             int acknowledgedWrites,
             Optional<Throwable> failure) {
+        Set<Feature> features() {
+            return steps.stream()
+                    .map(step -> Action.named(step.action()).feature())
+                    .collect(Collectors.toSet());
+        }
+
         Optional<String> brokenRule() {
             return failure.filter(RuleViolation.class::isInstance).map(broken -> ((RuleViolation) broken).rule());
         }
@@ -31,8 +40,20 @@ final class Sequence {
         this.world = world;
     }
 
-    /** Runs {@code init} and that many further steps. */
+    /** Runs the scripts of a seed of the {@link PairSchedule}. Any other seed forms a cluster and draws that many further steps. */
     static Result generate(long seed, int actions) {
+        return PairSchedule.featuresOf(seed)
+                .map(features -> scripted(seed, new ScriptedGenerator(seed, features)))
+                .orElseGet(() -> drawn(seed, actions));
+    }
+
+    private static Result scripted(long seed, ScriptedGenerator generator) {
+        return run("seed" + seed, sequence -> Stream.generate(() -> generator.next(sequence.world))
+                .takeWhile(Optional::isPresent)
+                .forEachOrdered(step -> sequence.perform(step.get())));
+    }
+
+    private static Result drawn(long seed, int actions) {
         Generator generator = new Generator(seed);
         return run("seed" + seed, sequence -> {
             while (sequence.steps.size() <= actions) {
@@ -87,5 +108,6 @@ final class Sequence {
         world.writers.round();
         world.machines().forEach(Machine::noteKeys);
         FencingChecks.check(world);
+        VersionChecks.check(world);
     }
 }

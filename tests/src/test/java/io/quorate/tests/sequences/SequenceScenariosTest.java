@@ -17,7 +17,9 @@ class SequenceScenariosTest {
 
     @Test
     void shardsAreRestoredFromBackupsInPlace() {
-        check("backup", "init 2 2; create s paxos a1,a2 own; create t gossip a1,a2; backup s; backup t; backup t");
+        check(
+                "backup",
+                "init 2 2; create s paxos a1,a2 own; create t gossip a1,a2; backup; restore-backup s; restore-backup t; restore-backup t");
     }
 
     @Test
@@ -72,7 +74,7 @@ class SequenceScenariosTest {
     void damageIsRepairedUnderWrites() {
         check(
                 "damage",
-                "init 3 3; create s paxos a1,a2,a3; create t gossip a1,a2,a3; damage a1 paxos-log FLIP; repair; damage a2 gossip-log FLIP; lose-files a2 shards");
+                "init 3 3; create s paxos a1,a2,a3; create t gossip a1,a2,a3; damage a1 s log FLIP; repair; damage a2 t log FLIP; lose-files a2 shards");
     }
 
     @Test
@@ -83,6 +85,72 @@ class SequenceScenariosTest {
     @Test
     void anImportedStateIsSplitAndSwitchedOverWithItsArchive() {
         check("split-own", "init 1 1; restore-files s paxos a1 own; archive s; split s; standby sa; switchover sa");
+    }
+
+    @Test
+    void aRepairKeepsTheOnlyCopyOfAWrite() {
+        check(
+                "last-copy",
+                "init 3 3; create s raft a1,a2,a3; image a2; stop a3; stop a2; rollback a2; damage a1 s vote FLIP; start a2,a3; repair");
+    }
+
+    @Test
+    void logsThatAreDamagedInDifferentPlacesGiveBackEveryWrite() {
+        check("damaged-logs", "init 3 3; create s paxos a1,a2,a3; snapshot meta; status; damage-all s");
+    }
+
+    @Test
+    void aRestoredShardTakesNoWritesBesideItsPromotedStandby() {
+        check(
+                "restored-primary",
+                "init 1 1; create s raft a1; standby s; arbiter s; backup; restore-backup s promoted");
+    }
+
+    @Test
+    void aPrimaryIsFencedByASuccessorWhoseNodesWereAllReplaced() {
+        check("replaced-successor", "init 1 1; create s raft a1; standby s; lose-primary s; replace b1 b2; start-all");
+    }
+
+    @Test
+    void aWipedInitialPeerServesNoSecondCluster() {
+        check("second-cluster", "bootstrap 3 1 raft; wipe-initial-peer a1");
+    }
+
+    @Test
+    void aScrubCoversChunks() {
+        check("rotten-chunk", "init 3 3; create s raft a1,a2,a3; put-file s; rot-chunk a1; wipe a3");
+    }
+
+    @Test
+    void failoverReportsTheWritesThatOnlyAWipedGossipReplicaHad() {
+        check(
+                "refilled-gossip",
+                "init 3 3; create t gossip a2,a3; stop a2; wipe a3; start a2; enable-failover; await-failover");
+    }
+
+    @Test
+    void aKilledRepairLosesNoVoterUnnoticed() {
+        check("killed-repair", "init 3 3; create s raft a1,a2; kill-commands 8; wipe a3; repair");
+    }
+
+    @Test
+    void aHalfRefusesTheKeysOfTheOther() {
+        check("foreign-keys", "init 1 1; create s raft a1; split s");
+    }
+
+    @Test
+    void aRestoreUsesNoVersionAgain() {
+        check("reused-version", "init 1 1; create s paxos a1; ttl s; backup; restore-backup s");
+    }
+
+    @Test
+    void aPromotionUsesNoVersionAgain() {
+        check("promoted-version", "init 1 1; create s paxos a1; standby s; stop b1; slot s; swap; lose-primary s");
+    }
+
+    @Test
+    void aFileThatHasLostTwoChunksIsReported() {
+        check("lost-file", "init 3 3; create s paxos a1,a2,a3; image a1; put-file s; rollback a1; wipe a2; repair");
     }
 
     private static void check(String name, String text) {

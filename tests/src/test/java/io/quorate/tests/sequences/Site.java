@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -22,7 +24,7 @@ final class Site {
     static final String META = "meta";
 
     /** A shard's record in the metadata. Members are peer ids. */
-    record Placement(long generation, String engine, boolean active, List<String> members) {
+    record Placement(long generation, UUID group, String engine, boolean active, List<String> members) {
         boolean isGossip() {
             return engine.equals("gossip");
         }
@@ -39,8 +41,14 @@ final class Site {
     /** The generation of each shard of which {@code recover} has said that no survivor has its data. */
     private final Map<String, Long> declaredLost = new TreeMap<>();
 
-    /** The lost nodes that the last {@code recover} was given. */
-    List<Machine> lastLost = List.of();
+    /** The id of the cluster that its first nodes formed. */
+    Optional<String> cluster = Optional.empty();
+
+    /** Whether failover was enabled. */
+    boolean failsOver;
+
+    /** The least number of voters that the operator has asked for, by the shards' groups. */
+    final Map<UUID, Integer> declaredVoters = new HashMap<>();
 
     private final Map<String, Placement> placements = new TreeMap<>();
     private final Set<String> registered = new TreeSet<>();
@@ -58,6 +66,19 @@ final class Site {
 
     Stream<Machine> up() {
         return machines.stream().filter(Machine::isUp);
+    }
+
+    /** Returns the machine that a finding names, by its node's name or its address. */
+    Optional<Machine> named(String node) {
+        return machines.stream()
+                .filter(machine ->
+                        machine.name.equals(node) || machine.address().equals(node))
+                .findFirst();
+    }
+
+    /** Returns false if the machine has formed another cluster, or is in none. */
+    boolean isOwn(Machine machine) {
+        return cluster.map(machine.cluster()::equals).orElse(!machine.isBlank());
     }
 
     /** Returns the machines whose names the cluster lists, even if they have lost their disks. */
@@ -117,12 +138,35 @@ final class Site {
     }
 
     void noteLostShards(Reply recovery) {
-        placements.forEach((shard, placed) -> {
-            if (recovery.text().contains("shard " + shard + " is lost: no survivor")
-                    && members(shard).stream().noneMatch(member -> works(member) && !member.damaged)) {
-                declaredLost.put(shard, placed.generation());
+        for (JsonNode treated : recovery.json().path("shards")) {
+            String shard = treated.path("shard").asText();
+            if (treated.path("treatment").asText().equals("NO_SURVIVOR")) {
+                placement(shard).ifPresent(placed -> declaredLost.put(shard, placed.generation()));
             }
-        });
+        }
+    }
+
+    /** Notes that the operator has asked for more or fewer voters. */
+    void declareVoters(String shard, int change) {
+        placement(shard)
+                .ifPresent(placed -> declaredVoters.computeIfPresent(placed.group(), (group, old) -> old + change));
+    }
+
+    /** Describes the lack, if the shard has fewer voters than the operator has asked for. */
+    Optional<String> missingVoters(String shard) {
+        int declared = placement(shard)
+                .map(placed -> declaredVoters.get(placed.group()))
+                .orElse(0);
+        return leader(shard)
+                .flatMap(leader -> leader.replica(shard))
+                .filter(replica -> replica.voters() < declared)
+                .map(replica ->
+                        shard + " at " + label + " has " + replica.voters() + " of its " + declared + " voters");
+    }
+
+    /** Returns true if a shard still lists a node as it was before it lost its disk. */
+    boolean listsFormerPeers() {
+        return placements.values().stream().anyMatch(placed -> !registered.containsAll(placed.members()));
     }
 
     boolean hasQuorum(String shard) {
@@ -138,7 +182,8 @@ final class Site {
     /** Returns the shard's leader, or a replica of a gossip shard. */
     Optional<Machine> leader(String shard) {
         long generation = placement(shard).map(Placement::generation).orElse(0L);
-        return up().filter(machine -> machine.replica(shard)
+        return up().filter(this::isOwn)
+                .filter(machine -> machine.replica(shard)
                         .filter(replica -> replica.generation() >= generation)
                         .filter(replica -> replica.leads()
                                 || replica.isGossip() && members(shard).contains(machine))
@@ -153,6 +198,10 @@ final class Site {
 
     boolean servesAll() {
         return serves(META) && shards().allMatch(this::serves);
+    }
+
+    boolean isWhole() {
+        return servesAll() && missing().findAny().isEmpty();
     }
 
     boolean isStandby(String shard) {
@@ -171,6 +220,14 @@ final class Site {
         }
         return Stream.concat(
                         firstSeeds.stream(), useful.stream().limit(Collections.disjoint(useful, firstSeeds) ? 1 : 0))
+                .collect(Collectors.joining(","));
+    }
+
+    /** Returns the addresses of all machines that were ever started. */
+    String addresses() {
+        return machines.stream()
+                .filter(Machine::wasStarted)
+                .map(Machine::address)
                 .collect(Collectors.joining(","));
     }
 
@@ -217,10 +274,15 @@ final class Site {
             givenUp.remove(shard.path("shard").asText());
             boolean active = !Set.of("CREATING", "REMOVING")
                     .contains(record.path("state").asText());
+            UUID group = DescriptorJson.readDescriptor(shard).groupId();
+            if (active) {
+                declaredVoters.putIfAbsent(group, SeenReplica.votersAmong(shard.path("peers")));
+            }
             placements.put(
                     shard.path("shard").asText(),
                     new Placement(
                             shard.path("generation").asLong(),
+                            group,
                             DescriptorJson.readConsensus(shard).engine(),
                             active,
                             shard.path("peers").findValuesAsText("id")));

@@ -1,13 +1,14 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.cli.command.support.ExitCode;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /** The operator's commands for copies outside a cluster: standbys, arbiters and archives. */
 final class StandbyActions {
@@ -21,6 +22,7 @@ final class StandbyActions {
                     StandbyActions::recreateStandby),
             onShard("switchover-by-hand", Feature.STANDBY, 3, StandbyActions::isShipping, StandbyActions::switchOver),
             onShard("promote", Feature.STANDBY, 5, StandbyActions::isPromotable, StandbyActions::promote),
+            onShard("lose-primary", Feature.STANDBY, 3, StandbyActions::isPromotable, StandbyActions::losePrimary),
             onShard(
                     "rejoin",
                     Feature.STANDBY,
@@ -48,6 +50,11 @@ final class StandbyActions {
                             && isWhole(world.main)
                             && !world.remote.has(shard.name),
                     StandbyActions::restore));
+
+    /** Only the operator promotes, so that the steps say which side is the primary. */
+    static final String ARBITER_OPTIONS = "--promote-after 1h";
+
+    static final String ARCHIVE_OPTIONS = "--flush 1s";
 
     private static final Pattern ARCHIVED = Pattern.compile("archive +has entry ([0-9]+)");
 
@@ -100,7 +107,7 @@ final class StandbyActions {
 
     static void createStandby(World world, Shard shard) {
         if (!world.remote.exists()) {
-            world.bootstrap(world.remote, 1, 1);
+            world.init(world.remote, 1, 1);
         }
         createEmptyStandby(world, shard);
         attach(world, shard);
@@ -118,11 +125,12 @@ final class StandbyActions {
     }
 
     static void attach(World world, Shard shard) {
-        String addresses = world.secondary(shard).machines.stream()
-                .filter(Machine::wasStarted)
-                .map(Machine::address)
-                .collect(Collectors.joining(","));
-        shard.attached = world.run(shard.primary, "standby attach %s %s", shard, addresses)
+
+        shard.attached = world.run(
+                        shard.primary,
+                        "standby attach %s %s",
+                        shard,
+                        world.secondary(shard).addresses())
                 .ok();
         awaitShipped(world, shard);
     }
@@ -144,20 +152,27 @@ final class StandbyActions {
         return site.leader(shard).flatMap(leader -> leader.keys(shard)).orElse(Set.of());
     }
 
-    static void recreateStandby(World world, Shard shard) {
+    /** The operator gives up the writes that only the standby has. */
+    private static void recreateStandby(World world, Shard shard) {
+        Set<String> given = new HashSet<>(keys(world.secondary(shard), shard.name));
+        shard.primary.machines.forEach(machine -> given.removeAll(Disk.keys(machine.directory)));
+        world.ledger.release(write -> given.contains(write.key()));
         removeSecondary(world, shard);
         createEmptyStandby(world, shard);
         awaitShipped(world, shard);
     }
 
-    /** The operator gives up the writes that only the other site has. */
+    /** Sets a detached standby up again, unless it has writes that its primary lacks. */
+    static void replaceStandby(World world, Shard shard) {
+        Set<String> shipped = keys(world.secondary(shard), shard.name);
+        if (!shard.needsRejoin && keys(shard.primary, shard.name).containsAll(shipped)) {
+            removeSecondary(world, shard);
+            createStandby(world, shard);
+        }
+    }
+
     static void removeSecondary(World world, Shard shard) {
-        Site site = world.secondary(shard);
-        world.run(site, "shards remove %s --yes", shard);
-        shard.primary.up().forEach(Machine::noteKeys);
-        world.ledger.release(write -> write.shard().equals(shard.name)
-                && write.site() == site
-                && shard.primary.machines.stream().noneMatch(machine -> machine.holds.contains(write.key())));
+        world.run(world.secondary(shard), "shards remove %s --yes", shard);
         shard.arbiterConfirmed = false;
         shard.needsRejoin = false;
     }
@@ -178,6 +193,11 @@ final class StandbyActions {
         } else {
             world.run(shard.primary, "standby promote %s --yes", shard);
         }
+    }
+
+    private static void losePrimary(World world, Shard shard) {
+        shard.primary.up().toList().forEach(world::stop);
+        promote(world, shard);
     }
 
     static void promote(World world, Shard shard) {
@@ -205,45 +225,40 @@ final class StandbyActions {
             world.ledger.fence(shard.name, shard.primary);
         }
         shard.primary = successor;
+        shard.unread = Optional.empty();
         shard.attached = false;
         shard.hasArbiter = false;
         shard.arbiterConfirmed = false;
         return true;
     }
 
-    static void rejoin(World world, Shard shard) {
+    /** A former primary that has nothing to save is refused, and only needs to be attached. */
+    private static void rejoin(World world, Shard shard) {
         Path file = world.newPath("rejoin");
         Reply reply = world.run(world.secondary(shard), "standby rejoin %s --save %s --yes", shard, file);
         world.ledger.noteSaved(file);
-        if (reply.ok() || reply.text().contains("attach it")) {
+        if (reply.ok()
+                || reply.code() == ExitCode.REFUSED.status()
+                        && world.secondary(shard).isStandby(shard.name)) {
             shard.needsRejoin = false;
             attach(world, shard);
         }
     }
 
-    /** Tells a former primary where its successor is, after all the nodes that it knew there were replaced. */
-    static void nameSuccessor(World world, Shard shard) {
-        world.run(
-                world.secondary(shard),
-                "standby attach %s %s --name successor",
-                shard,
-                shard.primary.working().map(Machine::address).collect(Collectors.joining(",")));
-    }
-
     static void setArbiter(World world, Shard shard) {
         if (!world.arbiter.exists()) {
-            world.bootstrap(world.arbiter, 1, 1);
+            world.init(world.arbiter, 1, 1);
             world.run(world.arbiter, "shards create arbiter --replicas 1");
         }
         shard.arbiterConfirmed = world.run(
-                        shard.primary, "standby arbiter set %s %s --promote-after 1h", shard, world.arbiter.seeds())
+                        shard.primary, "standby arbiter set %s %s %s", shard, world.arbiter.seeds(), ARBITER_OPTIONS)
                 .ok();
         shard.hasArbiter |= shard.arbiterConfirmed;
     }
 
     static void startArchive(World world, Shard shard) {
         Path place = world.newPath("archive");
-        if (world.run(shard.primary, "archive start %s %s --flush 1s", shard, place)
+        if (world.run(shard.primary, "archive start %s %s %s", shard, place, ARCHIVE_OPTIONS)
                 .ok()) {
             shard.archive = Optional.of(place);
         }
@@ -257,13 +272,20 @@ final class StandbyActions {
             return;
         }
         world.ledger.release(write -> write.shard().equals(shard.name) && !archived.contains(write.key()));
-        world.run(
-                world.main,
-                "restore %s --archive %s --nodes %s",
-                shard,
-                shard.archive.orElseThrow(),
-                world.main.working().limit(3).toList());
-        world.created(shard.name, shard.application).expiring.addAll(shard.expiring);
+        restoreArchive(world, shard, shard.name, 3);
+        shard.loseCopies();
+    }
+
+    /** Resumes the command if it is killed. */
+    private static Reply restoreArchive(World world, Shard shard, String name, int replicas) {
+        String command = "restore %s --archive %s --nodes %s";
+        Object[] arguments = {
+            name,
+            shard.archive.orElseThrow(),
+            shard.primary.working().limit(replicas).toList()
+        };
+        Reply reply = world.run(shard.primary, command, arguments);
+        return reply.code() == Reply.KILLED ? world.run(shard.primary, command + " --resume", arguments) : reply;
     }
 
     /** Restores the archive into a temporary shard, and returns that shard's keys. */
@@ -276,15 +298,10 @@ final class StandbyActions {
                         world.run(site, "standby list %s", shard).text())
                 .results()
                 .anyMatch(match -> Long.parseLong(match.group(1)) >= wanted));
-        if (!world.run(
-                        site,
-                        "restore copy --archive %s --nodes %s",
-                        shard.archive.orElseThrow(),
-                        site.working().limit(1).toList())
-                .mayHaveChanged()) {
+        if (!restoreArchive(world, shard, "copy", 1).mayHaveChanged()) {
             return Set.of();
         }
-        Set<String> keys = LossChecks.scan(site, "copy");
+        Set<String> keys = LossChecks.scan(site, "copy", shard.application);
         world.run(site, "shards remove copy --yes");
         return keys;
     }

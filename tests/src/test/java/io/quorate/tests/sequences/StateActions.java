@@ -2,12 +2,21 @@ package io.quorate.tests.sequences;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The commands that give a shard timers, or a first state from files. */
+/** The commands that give a shard timers, a reader's slot, or a first state from files. */
 final class StateActions {
+    static final String READER = "reader";
+
     static final List<Action> ALL = List.of(
+            StandbyActions.onShard(
+                    "slot",
+                    Feature.SLOTS,
+                    10,
+                    (world, shard) -> shard.unread.isEmpty() && StandbyActions.servesLog(shard),
+                    StateActions::createSlot),
             StandbyActions.onShard(
                     "ttl",
                     Feature.TIMERS,
@@ -42,6 +51,27 @@ final class StateActions {
                         .ok())
                 .findFirst()
                 .map(key -> "its key " + key + " does not expire");
+    }
+
+    private static void createSlot(World world, Shard shard) {
+        if (world.run(shard.primary, "slots create %s %s", shard, READER).ok()) {
+            shard.unread = Optional.of(new HashSet<>());
+            world.writers
+                    .probe(shard.primary, shard.primary.seeds(), shard.name)
+                    .ifPresent(shard.unread.get()::add);
+        }
+    }
+
+    /** Lets the reader catch up, and describes what its slot has failed to keep. */
+    static Optional<String> undelivered(World world, Shard shard) {
+        if (shard.unread.isEmpty() || shard.wentBack) {
+            return Optional.empty();
+        }
+        Reply reply = world.run(shard.primary, "log tail %s --slot %s --json", shard, READER);
+        shard.unread.get().removeAll(WriteLedger.keysInJson(reply.text()));
+        return reply.ok() && shard.unread.get().isEmpty()
+                ? Optional.empty()
+                : Optional.of("its reader's slot fails, or has skipped " + shard.unread.get());
     }
 
     private static void restoreFiles(World world, OperatorStep step) {

@@ -19,15 +19,16 @@ import java.util.stream.Stream;
 
 /** All that one sequence acts on: a main site, a site for standbys, a site for the arbiter, and the writers. One thread owns it. */
 final class World implements AutoCloseable {
-    static final List<String> SHARD_NAMES = List.of("s", "t");
+    static final List<String> SHARD_NAMES = List.of("s", "t", "u");
 
     /** Includes the halves of splits. */
-    static final List<String> ALL_NAMES = List.of("s", "t", "sa", "sb", "ta", "tb");
+    static final List<String> ALL_NAMES = List.of("s", "t", "u", "sa", "sb", "ta", "tb", "ua", "ub");
 
     static final Path REPORTS = Path.of("target", "sequences");
 
     final WriteLedger ledger = new WriteLedger();
     final Writers writers = new Writers(ledger);
+    final CommandKiller killer = new CommandKiller();
     final Site main;
     final Site remote;
     final Site arbiter;
@@ -37,6 +38,9 @@ final class World implements AutoCloseable {
     /** The names that no shard may have again. */
     final Set<String> splitNames = new HashSet<>();
 
+    /** The names of all striped files that were ever written. */
+    final Set<String> fileNames = new HashSet<>();
+
     private final Path directory = Disk.scratch();
     private final Map<String, Shard> shards = new TreeMap<>();
     private final PrintWriter trace;
@@ -44,7 +48,7 @@ final class World implements AutoCloseable {
     private int failedCommands;
 
     World(String name) {
-        main = new Site("a", 5, "-" + name, directory);
+        main = new Site("a", 7, "-" + name, directory);
         remote = new Site("b", 2, "-" + name, directory);
         arbiter = new Site("c", 1, "-" + name, directory);
         trace = Disk.call(() -> new PrintWriter(
@@ -103,11 +107,17 @@ final class World implements AutoCloseable {
         return shard;
     }
 
+    /** The operator has chosen to remove the shard, and so has given up its writes. */
     void removed(Shard shard) {
+        forget(shard);
+        ledger.release(write -> write.shard().equals(shard.name));
+    }
+
+    /** The shard is gone, but its writes are still owed. */
+    void forget(Shard shard) {
         shards.remove(shard.name);
         ledger.unfence(shard.name);
         writers.pause();
-        ledger.release(write -> write.shard().equals(shard.name));
     }
 
     Path newPath(String kind) {
@@ -119,10 +129,18 @@ final class World implements AutoCloseable {
         String line = format.formatted(Stream.of(arguments).map(World::word).toArray());
         line += (line.contains("--timeout") ? "" : " --timeout 20s")
                 + (line.contains("--server") ? "" : " --server " + site.seeds());
-        Reply reply = Reply.of(line);
+        Reply reply = killer.run(line);
         trace("  " + site + "$ " + line + " => " + reply.code() + "\n" + reply.text());
         failedCommands += reply.ok() ? 0 : 1;
         return reply;
+    }
+
+    Finding.Status status(Site site) {
+        Reply reply = Reply.of("status --json --timeout 5s --server " + site.seeds());
+        Finding.Status status = Finding.Status.of(site, reply);
+        trace("  " + site + "$ status => " + reply.code()
+                + status.findings().stream().map(finding -> "\n" + finding).collect(Collectors.joining()));
+        return status;
     }
 
     int failedCommands() {
@@ -136,15 +154,25 @@ final class World implements AutoCloseable {
         return argument instanceof Machine machine ? machine.name : argument.toString();
     }
 
-    void bootstrap(Site site, int nodes, int voters) {
-        for (Machine machine : site.machines.subList(0, nodes)) {
+    void init(Site site, int nodes, int voters) {
+        startSite(site, site.machines.subList(0, nodes));
+        run(site, "init --voters %s --timeout 2m", voters);
+        awaitSite(site, Site.META);
+    }
+
+    void startSite(Site site, List<Machine> first) {
+        for (Machine machine : first) {
             start(machine);
             site.firstSeeds.add(machine.address());
         }
-        Reply reply = run(site, "init --voters %s --timeout 2m", voters);
-        if (!reply.ok() || !Waiting.until(Waiting.LIMIT, () -> site.refresh() && site.serves(Site.META))) {
-            throw new IllegalStateException("site " + site + " was not initialised: " + reply);
+    }
+
+    /** Waits until a new cluster serves a shard. */
+    void awaitSite(Site site, String shard) {
+        if (!Waiting.until(Waiting.LIMIT, () -> site.refresh() && site.serves(shard))) {
+            throw new IllegalStateException("site " + site + " has formed no cluster that serves " + shard);
         }
+        site.cluster = site.leader(shard).map(Machine::cluster);
         writers.add(site.label, site, site.firstSeeds.toArray(String[]::new));
     }
 
@@ -198,6 +226,7 @@ final class World implements AutoCloseable {
     @Override
     public void close() {
         try (trace) {
+            killer.close();
             writers.close();
             machines().forEach(Machine::stop);
             Disk.delete(directory);

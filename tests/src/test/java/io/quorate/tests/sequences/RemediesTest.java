@@ -1,0 +1,71 @@
+package io.quorate.tests.sequences;
+
+import static io.quorate.statemachine.cluster.status.NextAction.INSPECT;
+import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
+import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
+import static io.quorate.statemachine.cluster.status.NextAction.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.cluster.status.NextAction;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class RemediesTest {
+    private static final Site SITE = new Site("a", 0, "", Path.of("unused"));
+    private static final NextAction READ = run("salvage", "read", "--save", "{file}");
+    private static final NextAction READ_DISK = run("salvage", "read", "--save", "{file}", "{directory}");
+    private static final NextAction DISCARD = giveUp("salvage", "discard");
+
+    private long nowNanos;
+    private final Remedies remedies = new Remedies(() -> nowNanos);
+
+    private static Finding.Subject finding(String code, NextAction... actions) {
+        return new Finding.Subject(SITE, code, "", "", List.of(actions));
+    }
+
+    /** Returns the steps that are taken in so many seconds, during which the findings last. */
+    private List<NextAction> follow(int seconds, boolean saves, Finding.Subject... findings) {
+        List<NextAction> taken = new ArrayList<>();
+        for (int second = 0; second < seconds; second++) {
+            remedies.next(List.of(findings)).ifPresent(step -> {
+                taken.add(step.action());
+                remedies.done(step, saves);
+            });
+            nowNanos += Duration.ofSeconds(1).toNanos();
+        }
+        return taken;
+    }
+
+    @Test
+    void dataIsGivenUpOnlyAfterTheHarmlessStepsOfAllFindings() {
+        List<NextAction> taken = follow(
+                14, false, finding("shard_down", giveUp("recover")), finding("replica_missing", WAIT, run("repair")));
+
+        assertThat(taken).containsExactly(run("repair"), giveUp("recover"));
+    }
+
+    @Test
+    void aCopyIsSavedOnceAndThenDiscarded() {
+        assertThat(follow(4, true, finding("replica_set_aside", READ, READ_DISK, DISCARD)))
+                .containsExactly(READ, DISCARD);
+    }
+
+    @Test
+    void aCopyThatCannotBeSavedIsNeverDiscarded() {
+        assertThat(follow(100, false, finding("replica_set_aside", READ, READ_DISK, DISCARD)))
+                .containsOnly(READ, READ_DISK);
+    }
+
+    @Test
+    void aLastingFindingThatOnlyAPersonCanSolveLeavesNoWayOn() {
+        Finding.Subject finding = finding("replica_problem", WAIT, INSPECT);
+
+        assertThat(follow(30, false, finding)).isEmpty();
+        assertThat(remedies.areExhausted()).isFalse();
+        assertThat(follow(40, false, finding)).isEmpty();
+        assertThat(remedies.areExhausted()).isTrue();
+    }
+}
