@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A command that a finding names. The operator fills in the words in braces from what it has set up and from the other findings, confirms,
@@ -65,10 +66,11 @@ final class AdvisedCommand {
             filled.add(StandbyActions.ARCHIVE_OPTIONS);
         }
         String line = Reply.confirmed(filled);
-        if (givesUpData) {
-            announce();
-        }
+        Predicate<WriteLedger.Write> announced = givesUpData ? announcement() : write -> false;
         Reply reply = is("repair") ? RepairActions.repair(world, site, line) : world.run(site, "%s", line);
+        if (reply.mayHaveChanged()) {
+            world.ledger.announce(announced);
+        }
         if (reply.ok()) {
             shard.ifPresent(this::noteChange);
             if (is("nodes replace")) {
@@ -140,19 +142,20 @@ final class AdvisedCommand {
     }
 
     /**
-     * The step announces the loss of what the finding's shard lacks now. It never permits the deletion of a last copy. A discard announces
+     * Unless it is refused, the step announces the loss of what the finding's shard lacks now. It never permits the deletion of a last copy. A discard announces
      * only what no file has any more, since the rest must have been saved.
      */
-    private void announce() {
+    private Predicate<WriteLedger.Write> announcement() {
+        Set<WriteLedger.Write> owed = Set.copyOf(world.ledger.owed());
         Set<String> held = new HashSet<>();
         world.shards().forEach(any -> {
             held.addAll(any.files.keySet());
             any.primary.members(any.name).forEach(member -> member.keys(any.name)
                     .ifPresent(held::addAll));
         });
-        world.ledger.announce(
-                write -> (subject.shard().isEmpty() || write.shard().equals(subject.shard()))
-                        && (world.ledger.isDestroyed(write) || !is("salvage discard") && !held.contains(write.key())));
+        return write -> owed.contains(write)
+                && (subject.shard().isEmpty() || write.shard().equals(subject.shard()))
+                && (world.ledger.isDestroyed(write) || !is("salvage discard") && !held.contains(write.key()));
     }
 
     private void retire(Machine replaced) {

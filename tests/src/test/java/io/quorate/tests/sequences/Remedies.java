@@ -77,13 +77,21 @@ final class Remedies {
                 .map(progress -> new Step(progress.subject, progress.action().orElseThrow()));
     }
 
-    /** @param saved whether the step has written its {@code {file}} */
+    /**
+     * Notes a step as taken, for each finding of its site that names it next.
+     *
+     * @param saved whether the step has written its {@code {file}}
+     */
     void done(Step step, boolean saved) {
-        Progress progress = open.get(step.subject());
-        progress.next++;
-        progress.saved |= saved;
-        progress.dueNanos = clockNanos.getAsLong()
-                + (step.action().kind() == NextAction.Kind.START_NODE ? WAIT : AFTER_COMMAND).toNanos();
+        Duration pause = step.action().kind() == NextAction.Kind.START_NODE ? WAIT : AFTER_COMMAND;
+        for (Progress progress : open.values()) {
+            if (progress.subject.site() == step.subject().site()
+                    && progress.action().equals(Optional.of(step.action()))) {
+                progress.next++;
+                progress.saved |= saved;
+                progress.dueNanos = Math.max(progress.dueNanos, clockNanos.getAsLong() + pause.toNanos());
+            }
+        }
     }
 
     /** Returns true if the same findings have outlasted all their actions twice, and {@link Waiting#LIMIT}. */

@@ -48,6 +48,12 @@ class RemediesTest {
     }
 
     @Test
+    void aCommandThatSeveralFindingsNameIsRunOnce() {
+        assertThat(follow(5, false, finding("one", run("repair"), WAIT), finding("other", run("repair"), WAIT)))
+                .containsExactly(run("repair"));
+    }
+
+    @Test
     void aCopyIsSavedOnceAndThenDiscarded() {
         assertThat(follow(4, true, finding("replica_set_aside", READ, READ_DISK, DISCARD)))
                 .containsExactly(READ, DISCARD);

@@ -23,8 +23,7 @@ final class DefaultActions {
             case SHARD_DOWN -> List.of(WAIT, run("repair"), RECOVER);
             case NODE_DOWN -> List.of(start(node), run("nodes", "replace", node, "{address}"));
             case NODE_NOT_SERVING -> List.of(run("repair"), run("nodes", "replace", node, "{address}"));
-            case REPLICA_DAMAGED ->
-                List.of(run("repair", shard, "--node", node), giveUp("salvage", "rebuild", shard), INSPECT);
+            case REPLICA_DAMAGED -> List.of(run("repair", shard), giveUp("salvage", "rebuild", shard), INSPECT);
             // The command refuses to finish a wiped node's refill for one shard only.
             case REPLICA_MISSING, REPLICA_DIVERGED -> List.of(WAIT, run("repair", "--node", node), INSPECT);
             case SHARD_CREATING -> List.of(WAIT, giveUp("shards", "remove", shard));
