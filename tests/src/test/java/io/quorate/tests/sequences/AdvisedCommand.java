@@ -142,8 +142,8 @@ final class AdvisedCommand {
     }
 
     /**
-     * Unless it is refused, the step announces the loss of what the finding's shard lacks now. It never permits the deletion of a last copy. A discard announces
-     * only what no file has any more, since the rest must have been saved.
+     * Unless it is refused, the step announces the loss of what the finding's shard lacks now. It never permits the deletion of a last
+     * copy. A discard announces only what no file has any more, since the rest must have been saved.
      */
     private Predicate<WriteLedger.Write> announcement() {
         Set<WriteLedger.Write> owed = Set.copyOf(world.ledger.owed());
