@@ -72,6 +72,9 @@ class SecondClusterTest {
 
         nodes.stop(1);
         assertThat(nodes.start(1, lists).server().isReady()).isFalse();
+        assertThat(CommandRun.of(("status --json" + atFirst).split(" ")).out())
+                .contains("exists already")
+                .doesNotContain("\"init\"");
         CommandRun.run("repair" + atOthers);
         assertThat(CommandRun.run("kv get s old" + atFirst).out()).contains("kept");
         assertThat(CommandRun.of(("status --json" + atOthers).split(" ")).out()).contains("replica_set_aside");

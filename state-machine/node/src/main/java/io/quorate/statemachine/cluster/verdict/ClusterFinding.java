@@ -40,7 +40,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
 
     /** The kinds, the worst first. Their names are stable, and docs/MONITORING.md explains them. */
     public enum Code {
-        NO_CLUSTER(Severity.CRITICAL, "Run 'quorate init'."),
+        NO_CLUSTER(Severity.CRITICAL, "Run 'quorate init', unless the message names a cluster that exists."),
         METADATA_UNAVAILABLE(Severity.CRITICAL, "Check the addresses, and start a majority of the voters of meta."),
         SHARD_DOWN(
                 Severity.CRITICAL, "Start or repair its nodes; if a majority is lost, see 'quorate recover --help'."),

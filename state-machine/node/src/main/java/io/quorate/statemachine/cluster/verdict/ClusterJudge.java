@@ -92,7 +92,12 @@ final class ClusterJudge {
         if (cluster.isEmpty() && census.registered().isEmpty()) {
             ClusterFinding only = census.answers().isEmpty()
                     ? new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "no node answers")
-                    : new ClusterFinding(Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet");
+                    : census.nodes().stream()
+                            .flatMap(node -> node.findings().stream())
+                            .map(ClusterFinding::from)
+                            .filter(reported -> reported.code() == Code.NO_CLUSTER)
+                            .findFirst()
+                            .orElse(new ClusterFinding(Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet"));
             return new ClusterStatus(cluster, List.of(), List.of(), monitor, List.of(only));
         }
         if (!hasMetadata) {

@@ -31,8 +31,8 @@ final class DefaultActions {
                 List.of(
                         WAIT,
                         run("standby", "arbiter", "set", shard, "{address}", "--server", "{primary}"),
-                        run("standby", "arbiter", "remove", shard),
-                        INSPECT);
+                        INSPECT,
+                        run("standby", "arbiter", "remove", shard));
             case REPLICA_BEHIND, SHARD_AT_RISK -> List.of(WAIT);
             case ACCESS_FILE_REJECTED, REPLICA_UNOPENED -> List.of(INSPECT);
             default -> List.of(WAIT, INSPECT);

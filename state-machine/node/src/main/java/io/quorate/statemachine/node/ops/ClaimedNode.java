@@ -62,6 +62,7 @@ public final class ClaimedNode {
             return operations.hello();
         });
         operations.status().report(this::findings);
+        operations.status().report(this::awaitsItsCluster);
     }
 
     private synchronized void answer(NodeClaim request, Supplier<NodeOps.Hello> self) {
@@ -131,6 +132,17 @@ public final class ClaimedNode {
             claim = Optional.of(new ClaimFile(claimant, true));
         }
         return claim.filter(ClaimFile::stopped).isPresent();
+    }
+
+    /** A command that reaches only this node would otherwise advise creating a second cluster. */
+    private List<ClusterFinding> awaitsItsCluster() {
+        String name = node.identity().node().value();
+        return bootstrap
+                .filter(its -> node.identity().cluster().isEmpty() && its.state().existing().isPresent())
+                .map(its -> new ClusterFinding(
+                        ClusterFinding.Code.NO_CLUSTER, name, "", name + ": " + its.progress(), List.of(NextAction.INSPECT)))
+                .stream()
+                .toList();
     }
 
     private List<ClusterFinding> findings() {

@@ -114,7 +114,7 @@ public final class ProtectionLapses {
                         new ShardId(note.shard()),
                         "archive",
                         note.describe(),
-                        List.of(run("archive", "stop", note.shard())))));
+                        List.of(NextAction.INSPECT, run("archive", "stop", note.shard())))));
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
                 List<Lapse> lapses = lapsesOf(shard);
@@ -177,7 +177,7 @@ public final class ProtectionLapses {
                     id,
                     "arbiter",
                     "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)",
-                    List.of(WAIT, run("standby", "arbiter", "remove", id.value()))));
+                    List.of(WAIT, NextAction.INSPECT, run("standby", "arbiter", "remove", id.value()))));
         } else if (shard.shipping().fencing().problems() > 0) {
             lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem (run 'quorate standby arbiter status')"));
         }
@@ -247,7 +247,7 @@ public final class ProtectionLapses {
     private static List<NextAction> stepsFor(ShardId shard, Slot slot) {
         return switch (slot.condition()) {
             case PAUSED -> List.of(run("slots", "resume", shard.value(), slot.name()));
-            case INVALIDATED -> List.of(run("slots", "drop", shard.value(), slot.name()));
+            case INVALIDATED -> List.of(NextAction.INSPECT, run("slots", "drop", shard.value(), slot.name()));
             case ACTIVE -> List.of(WAIT, NextAction.INSPECT, giveUp("slots", "drop", shard.value(), slot.name()));
         };
     }
