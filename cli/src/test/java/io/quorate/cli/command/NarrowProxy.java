@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.wal.log.EntryKind;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.statemachine.ship.ShipSeal;
@@ -44,10 +45,11 @@ final class NarrowProxy implements AutoCloseable {
         try (exchange) {
             byte[] body = exchange.getRequestBody().readAllBytes();
             LogRecord record = ShipRequest.decode(Bytes.wrap(body)).record();
-            if (!ShipSeal.UNKNOWN_RECEIVER.equals(exchange.getRequestHeaders().getFirst(ShipSeal.RECEIVER))) {
+            boolean isBatch = record.kind() == EntryKind.SHIPPED; // Notes of lineage take the same way.
+            if (isBatch && !ShipSeal.UNKNOWN_RECEIVER.equals(exchange.getRequestHeaders().getFirst(ShipSeal.RECEIVER))) {
                 payloadBytes.addAndGet(record.payload().length());
             }
-            if (ShippedEntries.decode(record.payload()).entries().size() > 1) {
+            if (isBatch && ShippedEntries.decode(record.payload()).entries().size() > 1) {
                 exchange.sendResponseHeaders(413, -1);
                 return;
             }
