@@ -50,6 +50,8 @@ class RecoverCommandTest {
             assertASecondRecoveryWorks();
             ok("raid get orders file --save " + directory.resolve("output"));
             assertThat(directory.resolve("output")).hasSameBinaryContentAs(input);
+            ok("raid delete orders file --yes");
+            Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> ok("status"));
         }
     }
 
@@ -109,7 +111,9 @@ class RecoverCommandTest {
                 new ObjectMapper().readTree(ok("salvage list --json").out()).findValuesAsText("id");
         assertThat(ofTheLostNode).isNotEmpty().allMatch(id -> id.contains("-n2-"));
         ofTheLostNode.forEach(id -> ok("salvage discard " + id + " --yes"));
-        ok("status");
+        assertThat(cluster.json(ExitCode.PARTLY, "status").path("findings").findValuesAsText("code"))
+                .as("the file has one of its three copies")
+                .containsExactly("stripes_degraded");
     }
 
     private CommandRun ok(String line) {
