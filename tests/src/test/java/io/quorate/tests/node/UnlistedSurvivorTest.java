@@ -129,6 +129,9 @@ class UnlistedSurvivorTest {
         for (ShardDescriptor shard : next) {
             run.set("next", DescriptorJson.write(shard));
             run.setAll((ObjectNode) call("n1", RecoveryProtocol.SEAL, run));
+            if (shard.shard().equals(unread)) {
+                run.remove("chain"); // It would prove that the merged log covers this one.
+            }
             call(
                     "n1",
                     RecoveryProtocol.SET_ASIDE,
