@@ -1,10 +1,10 @@
 package io.quorate.cli.command;
 
-import io.quorate.wal.log.EntryKind;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.quorate.statemachine.ship.ShipSeal;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.ship.ShipRequest;
 import io.quorate.wal.ship.ShippedEntries;
@@ -46,7 +46,9 @@ final class NarrowProxy implements AutoCloseable {
             byte[] body = exchange.getRequestBody().readAllBytes();
             LogRecord record = ShipRequest.decode(Bytes.wrap(body)).record();
             boolean isBatch = record.kind() == EntryKind.SHIPPED; // Notes of lineage take the same way.
-            if (isBatch && !ShipSeal.UNKNOWN_RECEIVER.equals(exchange.getRequestHeaders().getFirst(ShipSeal.RECEIVER))) {
+            if (isBatch
+                    && !ShipSeal.UNKNOWN_RECEIVER.equals(
+                            exchange.getRequestHeaders().getFirst(ShipSeal.RECEIVER))) {
                 payloadBytes.addAndGet(record.payload().length());
             }
             if (isBatch && ShippedEntries.decode(record.payload()).entries().size() > 1) {

@@ -64,10 +64,11 @@ public final class StatusCommand implements Callable<Integer> {
         StatusSummary summary = new StatusSummary(census, status);
         String waiting = census.nodes().stream().map(NodeStatus::address).collect(Collectors.joining(","));
         // A finding about one node says that this node knows of a cluster.
-        boolean exists = status.cluster().isPresent() || status.findings().stream().anyMatch(finding -> !finding.node().isEmpty());
-        String hint = exists || waiting.isEmpty()
-                ? ""
-                : ": make a cluster with 'quorate init --server " + waiting + "'";
+        boolean exists = status.cluster().isPresent()
+                || status.findings().stream()
+                        .anyMatch(finding -> !finding.node().isEmpty());
+        String hint =
+                exists || waiting.isEmpty() ? "" : ": make a cluster with 'quorate init --server " + waiting + "'";
         List<String> lines = new ArrayList<>(List.of(summary.text() + hint));
         List<ObjectNode> nodes = new ArrayList<>();
         for (Record answer : census.all()) {

@@ -97,7 +97,8 @@ final class ClusterJudge {
                             .map(ClusterFinding::from)
                             .filter(reported -> reported.code() == Code.NO_CLUSTER)
                             .findFirst()
-                            .orElse(new ClusterFinding(Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet"));
+                            .orElse(new ClusterFinding(
+                                    Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet"));
             return new ClusterStatus(cluster, List.of(), List.of(), monitor, List.of(only));
         }
         if (!hasMetadata) {

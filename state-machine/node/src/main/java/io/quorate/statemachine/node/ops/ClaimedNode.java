@@ -138,9 +138,14 @@ public final class ClaimedNode {
     private List<ClusterFinding> awaitsItsCluster() {
         String name = node.identity().node().value();
         return bootstrap
-                .filter(its -> node.identity().cluster().isEmpty() && its.state().existing().isPresent())
+                .filter(its -> node.identity().cluster().isEmpty()
+                        && its.state().existing().isPresent())
                 .map(its -> new ClusterFinding(
-                        ClusterFinding.Code.NO_CLUSTER, name, "", name + ": " + its.progress(), List.of(NextAction.INSPECT)))
+                        ClusterFinding.Code.NO_CLUSTER,
+                        name,
+                        "",
+                        name + ": " + its.progress(),
+                        List.of(NextAction.INSPECT)))
                 .stream()
                 .toList();
     }
