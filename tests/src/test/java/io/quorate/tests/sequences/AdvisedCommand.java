@@ -21,15 +21,15 @@ final class AdvisedCommand {
             Set.of("replica_damaged", "replica_missing", "replica_unopened", "replica_diverged");
 
     private final World world;
-    private final Finding.Subject subject;
-    private final List<Finding.Subject> findings;
+    private final StatusFinding.Subject subject;
+    private final List<StatusFinding.Subject> findings;
     private final List<String> words;
     private final boolean givesUpData;
     private final Site site;
     private final Optional<Shard> shard;
     private final Path path;
 
-    AdvisedCommand(World world, Remedies.Step step, List<Finding.Subject> findings) {
+    AdvisedCommand(World world, Remedies.Step step, List<StatusFinding.Subject> findings) {
         this.world = world;
         this.subject = step.subject();
         this.findings = findings;

@@ -21,16 +21,16 @@ final class Remedies {
     private static final Duration AFTER_COMMAND = Duration.ofSeconds(2);
 
     /** An action to carry out, with the finding that names it. */
-    record Step(Finding.Subject subject, NextAction action) {}
+    record Step(StatusFinding.Subject subject, NextAction action) {}
 
     /** How far the operator is with one finding. */
     private static final class Progress {
-        final Finding.Subject subject;
+        final StatusFinding.Subject subject;
         int next;
         long dueNanos;
         boolean saved;
 
-        Progress(Finding.Subject subject, long nowNanos) {
+        Progress(StatusFinding.Subject subject, long nowNanos) {
             this.subject = subject;
             this.dueNanos = nowNanos;
         }
@@ -41,7 +41,7 @@ final class Remedies {
     }
 
     private final LongSupplier clockNanos;
-    private final Map<Finding.Subject, Progress> open = new HashMap<>();
+    private final Map<StatusFinding.Subject, Progress> open = new HashMap<>();
     private long changedNanos;
     private int rounds;
 
@@ -50,7 +50,7 @@ final class Remedies {
     }
 
     /** Returns the step that is due, if there is one. The caller carries it out, and then calls {@link #done}. */
-    Optional<Step> next(List<Finding.Subject> findings) {
+    Optional<Step> next(List<StatusFinding.Subject> findings) {
         long now = clockNanos.getAsLong();
         if (!open.keySet().equals(Set.copyOf(findings))) {
             changedNanos = now;

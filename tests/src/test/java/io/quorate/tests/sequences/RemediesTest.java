@@ -22,12 +22,12 @@ class RemediesTest {
     private long nowNanos;
     private final Remedies remedies = new Remedies(() -> nowNanos);
 
-    private static Finding.Subject finding(String code, NextAction... actions) {
-        return new Finding.Subject(SITE, code, "", "", List.of(actions));
+    private static StatusFinding.Subject finding(String code, NextAction... actions) {
+        return new StatusFinding.Subject(SITE, code, "", "", List.of(actions));
     }
 
     /** Returns the steps that are taken in so many seconds, during which the findings last. */
-    private List<NextAction> follow(int seconds, boolean saves, Finding.Subject... findings) {
+    private List<NextAction> follow(int seconds, boolean saves, StatusFinding.Subject... findings) {
         List<NextAction> taken = new ArrayList<>();
         for (int second = 0; second < seconds; second++) {
             remedies.next(List.of(findings)).ifPresent(step -> {
@@ -67,7 +67,7 @@ class RemediesTest {
 
     @Test
     void aLastingFindingThatOnlyAPersonCanSolveLeavesNoWayOn() {
-        Finding.Subject finding = finding("replica_problem", WAIT, INSPECT);
+        StatusFinding.Subject finding = finding("replica_problem", WAIT, INSPECT);
 
         assertThat(follow(30, false, finding)).isEmpty();
         assertThat(remedies.areExhausted()).isFalse();

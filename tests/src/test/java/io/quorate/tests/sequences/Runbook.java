@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 final class Runbook {
     private final World world;
     private final Remedies remedies = new Remedies(System::nanoTime);
-    private List<Finding> findings = List.of();
+    private List<StatusFinding> findings = List.of();
     private boolean healthy;
     private List<WriteLedger.Write> unreadable = List.of();
 
@@ -56,7 +56,7 @@ final class Runbook {
                 healthy,
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "the actions of these findings do not end them:\n"
-                        + findings.stream().map(Finding::toString).collect(Collectors.joining("\n")));
+                        + findings.stream().map(StatusFinding::toString).collect(Collectors.joining("\n")));
         world.machines().forEach(machine -> machine.damaged = false);
         world.shards().forEach(shard -> shard.files.values().forEach(lost -> lost.clear()));
     }
@@ -66,10 +66,11 @@ final class Runbook {
         world.shards().forEach(this::replaceIfLost);
         findings = world.sites()
                 .flatMap(site -> world.status(site).findings().stream())
-                .filter(Finding::needsOperator)
+                .filter(StatusFinding::needsOperator)
                 .toList();
         healthy = findings.isEmpty() && HealthChecks.checkIfHealthy(world);
-        List<Finding.Subject> subjects = findings.stream().map(Finding::subject).toList();
+        List<StatusFinding.Subject> subjects =
+                findings.stream().map(StatusFinding::subject).toList();
         remedies.next(subjects).ifPresent(step -> {
             boolean saved = false;
             if (step.action().kind() == NextAction.Kind.START_NODE) {

@@ -135,9 +135,9 @@ final class World implements AutoCloseable {
         return reply;
     }
 
-    Finding.Status status(Site site) {
+    StatusFinding.Status status(Site site) {
         Reply reply = Reply.of("status --json --timeout 5s --server " + site.seeds());
-        Finding.Status status = Finding.Status.of(site, reply);
+        StatusFinding.Status status = StatusFinding.Status.of(site, reply);
         trace("  " + site + "$ status => " + reply.code()
                 + status.findings().stream().map(finding -> "\n" + finding).collect(Collectors.joining()));
         return status;

@@ -7,27 +7,27 @@ import java.util.List;
 import java.util.Locale;
 
 /** A finding of {@code status --json}. Its message is only for the report of a failure. */
-record Finding(Subject subject, boolean isNotice, String message) {
+record StatusFinding(Subject subject, boolean isNotice, String message) {
     /** What stays the same while a finding lasts. */
     record Subject(Site site, String code, String node, String shard, List<NextAction> actions) {}
 
     /** A site's answer to {@code status}. */
-    record Status(boolean healthy, List<Finding> findings) {
+    record Status(boolean healthy, List<StatusFinding> findings) {
         static Status of(Site site, Reply reply) {
-            List<Finding> findings = new ArrayList<>();
-            reply.json().path("findings").forEach(json -> findings.add(Finding.of(site, json)));
+            List<StatusFinding> findings = new ArrayList<>();
+            reply.json().path("findings").forEach(json -> findings.add(StatusFinding.of(site, json)));
             if (!reply.ok() && findings.isEmpty()) {
                 Subject failure = new Subject(site, "exit " + reply.code(), "", "", List.of(NextAction.WAIT));
-                findings.add(new Finding(failure, false, reply.text()));
+                findings.add(new StatusFinding(failure, false, reply.text()));
             }
             return new Status(reply.ok(), findings);
         }
     }
 
-    private static Finding of(Site site, JsonNode json) {
+    private static StatusFinding of(Site site, JsonNode json) {
         List<NextAction> actions = new ArrayList<>();
         json.path("actions").forEach(action -> actions.add(actionOf(action)));
-        return new Finding(
+        return new StatusFinding(
                 new Subject(
                         site,
                         json.path("code").asText(),
@@ -56,7 +56,7 @@ record Finding(Subject subject, boolean isNotice, String message) {
     @Override
     public String toString() {
         return subject.site() + ": " + subject.code() + ": " + message + " "
-                + subject.actions().stream().map(Finding::describe).toList();
+                + subject.actions().stream().map(StatusFinding::describe).toList();
     }
 
     private static String describe(NextAction action) {
