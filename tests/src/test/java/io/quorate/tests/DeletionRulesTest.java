@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Keeps every deletion of a replica's data behind a {@link Warrant}. Before you add a caller here, add its path and its evidence to
+ * Checks that every deletion of a replica's data needs a {@link Warrant}. Before you add a caller here, add its path and its evidence to
  * docs/internals/deletion.md. {@code ArchitectureTest} runs these rules.
  */
 class DeletionRulesTest {
@@ -102,6 +102,7 @@ class DeletionRulesTest {
                         "DeferredChecks",
                         "FirstState",
                         "MergedLogs",
+                        "MultiMasterRebuild",
                         "ReplicaCopy",
                         "ReplicaRecovery",
                         "ReplicaScrub");

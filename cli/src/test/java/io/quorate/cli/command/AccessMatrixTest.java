@@ -99,6 +99,7 @@ class AccessMatrixTest {
             repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear
             archive.ended salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
+            recovery.combine
             recovery.read recovery.finish arbiter.set arbiter.remove arbiter.takeOver arbiter.record.poll arbiter.record.create
             arbiter.record.claim arbiter.record.release arbiter.standby.poll arbiter.standby.release arbiter.standby.guard
             test.server"""));

@@ -59,7 +59,8 @@ public final class ShardRebuild {
     public Plan plan(ShardId name) {
         ShardDescriptor old = admin.find(name);
         if (name.equals(ShardId.METADATA) || old.consensus().isMultiMaster()) {
-            throw refused("only a Raft or Paxos shard other than meta can be rebuilt; see 'quorate repair --help'");
+            throw refused(
+                    "only a Raft or Paxos shard other than meta can be rebuilt this way; see 'quorate recover --help'");
         }
         Survivors census = SurvivorCensus.take(calls, Set.of());
         Optional<ShardRecovery> begun = unfinished(census.plan(Set.of()), name);

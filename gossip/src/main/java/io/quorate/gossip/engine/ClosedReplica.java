@@ -4,6 +4,7 @@ import io.quorate.gossip.conflict.KeyQueries;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
+import io.quorate.wal.engine.CombinableLog;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.io.LinkedTrees;
@@ -48,6 +49,11 @@ record ClosedReplica(ShardDescriptor shard, GroupFiles files) implements ClosedG
             }
             throw e;
         }
+    }
+
+    @Override
+    public Optional<CombinableLog> combinable() {
+        return Optional.of(new LogCombination(shard, files));
     }
 
     private long replayWhole(StoredKeys keys) throws IOException {

@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * GROUP/replica   the {@link ReplicaFile}; absent while the replica waits to be added
  * GROUP/log/      the writes of all origins
+ * GROUP/log.combined/, GROUP/log.replaced/   only while a {@link LogCombination} replaces the log
  * GROUP/handed-over-N   empty; the replica takes no writes under version N of the replica set
  * GROUP/awaited   the {@link AwaitedFile}; absent until a replica is removed
  * GROUP.left      the file of the last deleted replica, whose origin must not be used again

@@ -23,6 +23,14 @@ record GroupFiles(Path root, UUID group) {
         return directory().resolve("log");
     }
 
+    Path combinedLog() {
+        return directory().resolve("log.combined");
+    }
+
+    Path replacedLog() {
+        return directory().resolve("log.replaced");
+    }
+
     Path handedOver(long version) {
         return directory().resolve("handed-over-" + version);
     }
@@ -45,6 +53,12 @@ record GroupFiles(Path root, UUID group) {
      * @throws IOException if a deleted replica had this origin or a later one
      */
     void begin(ReplicaFile file) throws IOException {
+        checkUnused(file);
+        DurableFiles.createDirectories(log());
+        file.write(replica());
+    }
+
+    void checkUnused(ReplicaFile file) throws IOException {
         if (readLeft()
                 .filter(earlier -> earlier.self().joined() >= file.self().joined())
                 .isPresent()) {
@@ -52,8 +66,6 @@ record GroupFiles(Path root, UUID group) {
                     "the data of replica " + file.self()
                             + " was deleted, so it would use sequence numbers twice; remove the node from the shard and add it again");
         }
-        DurableFiles.createDirectories(log());
-        file.write(replica());
     }
 
     /** A damaged file counts as absent. The replica still continues its sequence numbers only if its peers confirm them. */

@@ -3,6 +3,7 @@ package io.quorate.wal.engine;
 import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /** What an engine has stored of a closed group, for a replica that is set aside. No call contacts another node. */
 public sealed interface ClosedGroup {
@@ -22,5 +23,10 @@ public sealed interface ClosedGroup {
     non-sealed interface Unordered extends ClosedGroup {
         /** Applies the logged writes that a store lacks, and returns how many writes the store holds then. */
         long replay(ReplicaStore into) throws IOException;
+
+        /** Returns the log for a rebuild from several damaged replicas, if the engine can do that. */
+        default Optional<CombinableLog> combinable() {
+            return Optional.empty();
+        }
     }
 }

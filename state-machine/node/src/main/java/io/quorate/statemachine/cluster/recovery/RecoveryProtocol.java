@@ -16,6 +16,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.CombinableLog;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.recovery.CombinedLog;
@@ -34,6 +35,10 @@ public final class RecoveryProtocol {
     /** Describes what can be read of a replica, even if it is damaged. */
     public static final AdminOperation<Reading, Readable> READ =
             read("recovery.read", Reading.class, Readable.class, Access.OPERATOR);
+
+    /** Combines the logs of a gossip shard's damaged replicas. It is no part of a recovery. */
+    public static final AdminOperation<Combining, Combined> COMBINE =
+            change("recovery.combine", Combining.class, Combined.class);
 
     /** Fences the lost peers, and stores a {@link RecoveryIntent}. */
     public static final AdminOperation<Declaration, Empty> DECLARE =
@@ -79,6 +84,13 @@ public final class RecoveryProtocol {
     public record Reading(ShardDescriptor shard, Optional<PeerId> peer) implements Addressed {}
 
     public record Readable(Optional<ReadableLog> log) {}
+
+    /** @param roster with it, the replica is opened on the combined log; without it, nothing changes */
+    public record Combining(
+            ShardDescriptor shard, List<String> others, Optional<ReplicaRoster> roster, Optional<PeerId> peer)
+            implements Addressed {}
+
+    public record Combined(Optional<CombinableLog.Reach> reach) {}
 
     /**
      * @param others the addresses of the other surviving logs

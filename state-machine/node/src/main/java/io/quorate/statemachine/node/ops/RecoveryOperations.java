@@ -75,6 +75,10 @@ public final class RecoveryOperations implements NodeModule {
         settledAtNanos = System.nanoTime() + (restarted ? SETTLING.toNanos() : 0);
         serve(RecoveryProtocol.INVENTORY, this::inventory);
         serve(RecoveryProtocol.READ, request -> new RecoveryProtocol.Readable(replicas.describe(request.shard())));
+        serve(
+                RecoveryProtocol.COMBINE,
+                request -> new RecoveryProtocol.Combined(
+                        replicas.combine(request.shard(), request.others(), request.roster())));
         serve(RecoveryProtocol.DECLARE, this::declare);
         serve(RecoveryProtocol.SEAL, this::seal);
         serve(RecoveryProtocol.SET_ASIDE, this::setAside);

@@ -215,7 +215,7 @@ final class DamageRecords {
         DurableFiles.writeAtomically(directory.resolve(name), Bytes.utf8(reason).buffer());
     }
 
-    /** Must be called after the shard's file says that the replica is removed. */
+    /** Must be called after the shard's file says that the replica is removed, or after its files were rebuilt. */
     void removed(ShardDescriptor shard) throws IOException {
         delete(shard.shard() + LEAVING);
         delete(shard.shard() + SUSPECT);

@@ -110,6 +110,25 @@ public final class DamagedReplicas {
         }
     }
 
+    /** Makes sure that a closed replica is set aside as it is now. */
+    void requireCopy(ShardDescriptor shard) throws IOException {
+        synchronized (lives) {
+            checkOpen();
+            if (copiesOf(shard).stream().allMatch(kept::isDetached)) {
+                lives.copyDamaged(shard);
+            }
+        }
+    }
+
+    /** Opens a closed replica whose files were rebuilt. Its copies no longer stand for it. */
+    void reopenRebuilt(ShardDescriptor shard) throws IOException {
+        synchronized (lives) {
+            copiesOf(shard).forEach(kept::detach);
+            copied.remove(shard.groupId());
+            lives.reopenRebuilt(shard);
+        }
+    }
+
     /** Returns the ids under which damaged replicas of a shard were set aside. */
     public List<String> copiesOf(ShardDescriptor shard) {
         return kept.list().stream()

@@ -8,6 +8,7 @@ import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.EngineProvider;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -73,11 +74,19 @@ final class Engines {
         return start(name);
     }
 
+    /** Returns the engines that have a directory on this node. */
+    List<Consensus> present() {
+        return providers.keySet().stream()
+                .filter(name -> Files.isDirectory(directory.engine(name)))
+                .map(Consensus::of)
+                .toList();
+    }
+
     PortEngine startPort() throws IOException {
         return (PortEngine) start(Consensus.RAFT.engine());
     }
 
-    private synchronized ConsensusEngine start(String name) throws IOException {
+    synchronized ConsensusEngine start(String name) throws IOException {
         if (closed) {
             throw new IOException("the node is stopping");
         }

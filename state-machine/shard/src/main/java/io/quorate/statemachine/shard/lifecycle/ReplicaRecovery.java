@@ -25,6 +25,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
 import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.engine.CombinableLog;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaRoster;
@@ -99,6 +100,7 @@ public final class ReplicaRecovery {
     private final SurvivorLogs logs;
     private final MergedLogs mergedLogs;
     private final ReadableLogs readable;
+    private final MultiMasterRebuild multiMaster;
 
     /** The chains of the logs that were sealed since the start, by the next generation's group; guarded by this. */
     private final Map<UUID, MergedChain> chains = new HashMap<>();
@@ -117,6 +119,7 @@ public final class ReplicaRecovery {
                 transport, host.lives().served(), host.executors().readers());
         transport.serve(logs);
         this.readable = new ReadableLogs(host);
+        this.multiMaster = new MultiMasterRebuild(host, readable);
     }
 
     public RecoveryFile file() {
@@ -191,6 +194,16 @@ public final class ReplicaRecovery {
     /** Describes what can be read of this node's replica, damaged or not; empty if it has none. */
     public Optional<ReadableLog> describe(ShardDescriptor shard) throws IOException {
         return readable.describe(shard);
+    }
+
+    /**
+     * Combines the log of a damaged gossip replica with those at other addresses; empty if no such replica is closed here.
+     *
+     * @param roster with it, the replica is opened on the combined log; without it, nothing changes
+     */
+    public Optional<CombinableLog.Reach> combine(
+            ShardDescriptor shard, List<String> others, Optional<ReplicaRoster> roster) throws IOException {
+        return multiMaster.run(shard, others, roster);
     }
 
     /** Reads the state that this replica's whole log leads to. A replica that restarts without a leader has applied only a checkpoint. */

@@ -127,7 +127,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public void start() throws IOException {
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
-        lives.read();
+        lives.read(engines);
         disk.look();
         SharedFiles.dropDamaged(settings.dataDirectory(), settings.self());
         alone.check();

@@ -109,8 +109,8 @@ final class ShardLives {
     }
 
     /** Reads what is to be served; before any group is opened. */
-    void read() throws IOException {
-        new StoredShards(config, directory, groups.engines(), damage, files).read();
+    void read(Engines engines) throws IOException {
+        new StoredShards(config, directory, engines, damage, files).read();
         files.values().forEach(this::put);
         for (ShardDescriptor shard : descriptors()) {
             if (files.get(shard.groupId()).state() == ShardFile.State.OPEN) {
@@ -595,6 +595,15 @@ final class ShardLives {
     synchronized void copyDamaged(ShardDescriptor shard) throws IOException {
         copies.keep(shard, engine(shard), damage.reasonToKeep(shard).orElseThrow())
                 .ifPresent(copy -> copied.put(shard.groupId(), copy.id()));
+    }
+
+    synchronized void reopenRebuilt(ShardDescriptor shard) throws IOException {
+        ShardFile file = file(shard.groupId()).withState(ShardFile.State.OPEN);
+        note(file);
+        copied.remove(shard.groupId());
+        damage.removed(shard);
+        damage.endRepair(shard.shard());
+        reopen(file);
     }
 
     /** As {@link ShardHost#copyAside}. */

@@ -33,7 +33,7 @@ import java.util.UUID;
 record StoredShards(
         HostSettings settings,
         HostDirectory directory,
-        AdmittedGroups.Lookup engines,
+        Engines engines,
         DamageRecords damage,
         Map<UUID, ShardFile> files) {
     /** @throws IOException if something is foreign, of a newer version, or fails for another reason than damage */
@@ -54,6 +54,11 @@ record StoredShards(
                 startEngine(shard);
             }
         }
+        for (Consensus engine : engines.present()) {
+            if (hasSharedLog(engine) && filesOf(engine.engine()).isEmpty()) {
+                startWithoutShardFiles(engine.engine());
+            }
+        }
         for (UUID group : List.copyOf(files.keySet())) {
             ShardFile file = files.get(group);
             if (file.isStored()) {
@@ -68,7 +73,30 @@ record StoredShards(
     }
 
     private static boolean hasSharedLog(ShardDescriptor shard) {
-        return !shard.consensus().equals(Consensus.RAFT) && !shard.consensus().isMultiMaster();
+        return hasSharedLog(shard.consensus());
+    }
+
+    private static boolean hasSharedLog(Consensus engine) {
+        return !engine.equals(Consensus.RAFT) && !engine.isMultiMaster();
+    }
+
+    /** A damaged log that stayed in place would keep its engine from starting, and so every replica from being refilled. */
+    private void startWithoutShardFiles(String engine) throws IOException {
+        try {
+            engines.start(engine);
+        } catch (IOException e) {
+            if (!DiskErrors.isPermanentDamage(e)) {
+                throw e;
+            }
+            moveAway(engine);
+        }
+    }
+
+    private void moveAway(String engine) throws IOException {
+        DurableFiles.createDirectories(directory.damagedEngine(engine));
+        DurableFiles.move(
+                directory.engine(engine),
+                directory.damagedEngine(engine).resolve(UUID.randomUUID().toString()));
     }
 
     /** An engine whose shared log is damaged starts again without it. */
@@ -88,10 +116,7 @@ record StoredShards(
                         damage.close(file.descriptor(), e.getMessage());
                     }
                 }
-                DurableFiles.createDirectories(directory.damagedEngine(name));
-                DurableFiles.move(
-                        directory.engine(name),
-                        directory.damagedEngine(name).resolve(UUID.randomUUID().toString()));
+                moveAway(name);
             } else if (files.get(shard.groupId()).state() != ShardFile.State.REMOVED) {
                 throw e;
             }
