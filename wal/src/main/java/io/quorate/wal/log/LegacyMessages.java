@@ -11,7 +11,7 @@ import io.quorate.wal.log.ReplicaProblem.Kind;
 public final class LegacyMessages {
     private LegacyMessages() {}
 
-    /** Classifies a replica's problem, or the reason why it was set aside. */
+    /** Classifies a replica's problem. */
     public static Kind kindOf(String problem) {
         if (problem.startsWith("warning: ")) {
             return problem.contains("the replicas' states differ")

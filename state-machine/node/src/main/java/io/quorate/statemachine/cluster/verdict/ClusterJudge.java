@@ -15,7 +15,6 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.LegacyMessages;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -399,7 +398,7 @@ final class ClusterJudge {
             boolean differed = setAside.stream()
                     .anyMatch(kept -> kept.node().equals(node)
                             && kept.shard().name().equals(shard)
-                            && LegacyMessages.kindOf(kept.reason()).isDifference());
+                            && kept.cause() == SetAsideReplica.Cause.DIFFERENCE);
             addOfReplica(
                     differed ? Code.REPLICA_DIVERGED : Code.REPLICA_MISSING, node, shard, "the node does not have it");
         } else if (member.isLeaving()) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.compare;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.io.DurableFiles;
@@ -78,7 +79,7 @@ final class ComparedReplica {
     void stop(String finding) {
         if (stopped.isEmpty()) {
             String reason =
-                    ReplicaComparisons.DIFFERS + finding + ". To rebuild it, run 'quorate peers remove " + name() + " "
+                    SetAsideReplica.DIFFERS + finding + ". To rebuild it, run 'quorate peers remove " + name() + " "
                             + host.self().node() + "' and then 'quorate peers add " + name() + " "
                             + host.addresses().addressOf(host.self(), "HOST:PORT") + "'";
             stopped = Optional.of(reason);

@@ -12,6 +12,7 @@ import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -50,9 +51,6 @@ import org.slf4j.LoggerFactory;
 public final class ReplicaComparisons implements PeerTransport.Receiver, AutoCloseable {
     /** The name of the protocol on the node's transport. */
     public static final String PROTOCOL = "compare";
-
-    /** Begins the reason of every replica that was stopped for a difference. */
-    static final String DIFFERS = "it differs from the other replicas: ";
 
     static final String DISPUTED = "the replicas' states differ";
     static final String FORKED = "its log has forked from that of ";
@@ -173,7 +171,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         return (disputed == null ? 0 : disputed.length)
                 + new SetAsideDirectory(dataDirectory)
                         .list().stream()
-                                .filter(kept -> kept.reason().startsWith(DIFFERS))
+                                .filter(kept -> kept.cause() == SetAsideReplica.Cause.DIFFERENCE)
                                 .count();
     }
 

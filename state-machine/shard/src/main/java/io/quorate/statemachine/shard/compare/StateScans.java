@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.shard.apply.StateReader;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
@@ -85,7 +85,9 @@ final class StateScans {
     private ReplicaProblem absence(String shard) {
         return host.kept().list().stream()
                 .filter(kept -> kept.shard().name().equals(shard))
-                .map(kept -> new ReplicaProblem(LegacyMessages.kindOf(kept.reason()), kept.reason()))
+                .map(kept -> kept.cause() == SetAsideReplica.Cause.DIFFERENCE
+                        ? new ReplicaProblem(ReplicaProblem.Kind.DIVERGED, kept.reason())
+                        : ReplicaProblem.failed(kept.reason()))
                 .findAny()
                 .orElse(ReplicaProblem.failed("its node does not have the shard"));
     }

@@ -107,7 +107,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
                 directory.marks(group));
         ReplicaCopy copy = new ReplicaCopy(
                 parts, settings.stores(), settings.applications().apply(shard.application()));
-        if (reason.startsWith(SetAsideReplica.DAMAGED) || !engine.holds(group)) {
+        if (SetAsideReplica.Cause.of(reason) == SetAsideReplica.Cause.DAMAGE || !engine.holds(group)) {
             copy.damaged();
             if (parts.log() instanceof ClosedGroup.Ordered) {
                 copy.holding(heldBy(shard, engine, Optional.empty()));

@@ -20,7 +20,22 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
     /** Begins the reason of a replica that was set aside because its files are damaged. */
     public static final String DAMAGED = "it is damaged: ";
 
+    /** Begins the reason of a replica that was set aside because it differs from the others. */
+    public static final String DIFFERS = "it differs from the other replicas: ";
+
     private static final Pattern ID = Pattern.compile("[\\w.-]{1,200}-[0-9a-f]{8}");
+
+    /** Why a replica was set aside. Version 1 of the stored form, which earlier releases read too, marks it at the start of the reason. */
+    public enum Cause {
+        DAMAGE,
+        DIFFERENCE,
+        OTHER;
+
+        /** Decodes the mark of a stored reason. */
+        public static Cause of(String reason) {
+            return reason.startsWith(DAMAGED) ? DAMAGE : reason.startsWith(DIFFERS) ? DIFFERENCE : OTHER;
+        }
+    }
 
     /** The shard that it was a replica of. */
     @JsonIgnoreProperties(ignoreUnknown = true)
@@ -42,9 +57,13 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
         Objects.requireNonNull(unread, "unread");
     }
 
+    public Cause cause() {
+        return Cause.of(reason);
+    }
+
     /** Returns true if it is a damaged replica of this generation of a shard. */
     public boolean stemsFromDamageIn(ShardDescriptor descriptor) {
-        return reason.startsWith(DAMAGED) && shard.equals(Source.of(descriptor));
+        return cause() == Cause.DAMAGE && shard.equals(Source.of(descriptor));
     }
 
     static boolean isId(String text) {
