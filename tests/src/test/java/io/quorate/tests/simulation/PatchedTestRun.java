@@ -78,7 +78,9 @@ record PatchedTestRun(String module, String className) {
         Constructor<?> constructor = type.getDeclaredConstructor();
         constructor.setAccessible(true);
         Object test = constructor.newInstance();
-        for (Field field : type.getDeclaredFields()) {
+        for (Field field : Stream.of(type, type.getSuperclass())
+                .flatMap(owner -> Stream.of(owner.getDeclaredFields()))
+                .toList()) {
             if (field.isAnnotationPresent(TempDir.class)) {
                 field.setAccessible(true);
                 field.set(test, data);

@@ -12,39 +12,48 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** The tests of a shard's keys and revisions, unchanged, must fail with each planted bug. */
 @Tag("integration")
 class PlantedKeyAndRevisionBugsTest {
-    private static final PatchedTestRun TESTS =
-            new PatchedTestRun("tests", "io.quorate.tests.apply.KeysAndRevisionsTest");
+    private static final String KEYS = "io.quorate.tests.apply.HalfKeysTest";
+    private static final String NUMBERS = "io.quorate.tests.apply.TimelineNumbersTest";
 
     enum PlantedBug {
         CONDITIONS_READ_ANY_KEY(
+                KEYS,
                 "aHalfRefusesTheOtherHalfsKeysAlsoAfterARestoreAndARecovery",
                 inShard(
                         "KvOwnership",
                         "transaction.conditions().stream()",
                         "transaction.conditions().stream().limit(0)")),
         A_SPLIT_FORGETS_THE_ONE_BEFORE(
+                KEYS,
                 "afterTwoSplitsEachKeyIsInExactlyOneShard",
                 inWal("ship.OwnedKeys", "Stream.concat(rules.stream(), Stream.of(rule))", "Stream.of(rule)")),
         KEYS_GO_AT_THE_PROMOTION(
+                KEYS,
                 "aSecondSplitStopsTheDropThatItsHalvesInherit",
                 inWal("ship.OwnedKeys", "toList(), Stage.KEPT)", "toList(), Stage.DROPPING)")),
         NEW_ROUTES_SHOW_OLD_VALUES(
+                KEYS,
                 "newRoutesNeverShowTheOldValuesOfAnotherShard",
                 inShard("StoredOwnedKeys", "owned.stage() != Stage.DROPPED", "false")),
         EVERY_RESTORE_JUMPS_ALIKE(
+                NUMBERS,
                 "noVersionIsUsedAgainByTwoRestoresOfOneBackupWhateverTheClockShows",
                 inWal("ship.Numbering", "long clock = stamp.clockMicros();", "long clock = 0;")),
         A_STANDBY_MISSES_THE_RECOVERY(
+                NUMBERS,
                 "aStandbyThatFollowsAcrossARecoveryGivesTheSameVersions",
                 inWal("apply.BatchSequencer", "shipped.steps()", "List.of()")),
         THE_CLOCK_IS_TRUSTED(
+                NUMBERS,
                 "aSplitKeepsTheVersionsAndEveryTimelineRaisesTheEpoch",
                 inWal("ship.Numbering", "clock > floor &&", ""));
 
+        private final PatchedTestRun run;
         private final String test;
         private final Patch patch;
 
-        PlantedBug(String test, Patch patch) {
+        PlantedBug(String className, String test, Patch patch) {
+            this.run = new PatchedTestRun("tests", className);
             this.test = test;
             this.patch = patch;
         }
@@ -61,6 +70,6 @@ class PlantedKeyAndRevisionBugsTest {
     @ParameterizedTest
     @EnumSource
     void aTestFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        assertThat(TESTS.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
+        assertThat(bug.run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
     }
 }
