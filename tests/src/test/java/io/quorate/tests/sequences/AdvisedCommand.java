@@ -1,5 +1,6 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.cli.command.support.ExitCode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,9 @@ final class AdvisedCommand {
     private static final Set<String> OF_LOST_NODE = Set.of("node_down", "node_not_serving");
     private static final Set<String> OF_LOST_REPLICA =
             Set.of("replica_damaged", "replica_missing", "replica_unopened", "replica_diverged");
+
+    /** The exit codes for a directory that is no longer a node's, and for one that lacks the replica. */
+    private static final Set<Integer> NOTHING_THERE = Set.of(ExitCode.USAGE.status(), ExitCode.NOT_FOUND.status());
 
     private final World world;
     private final StatusFinding.Subject subject;
@@ -41,7 +45,7 @@ final class AdvisedCommand {
         this.path = world.newPath("advised");
     }
 
-    /** Runs the command, unless the operator lacks a value for it. Returns true if it has written its {@link #FILE}. */
+    /** Runs the command, unless the operator lacks a value for it. Returns true if it has written its {@link #FILE}, or found nothing to save. */
     boolean run() {
         if (is("recover")) {
             recover();
@@ -81,7 +85,7 @@ final class AdvisedCommand {
         if (saved) {
             world.ledger.noteSaved(path);
         }
-        return saved;
+        return saved || words.contains("--data-directory") && NOTHING_THERE.contains(reply.code());
     }
 
     private boolean is(String command) {

@@ -3,6 +3,7 @@ package io.quorate.tests.sequences;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.tests.simulation.RuleViolation;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,7 +32,16 @@ final class BackupActions {
                     8,
                     BackupActions::restorable,
                     (world, step) ->
-                            restore(world, world.shard(step), step.arguments().contains(PROMOTED))));
+                            restore(world, world.shard(step), step.arguments().contains(PROMOTED))),
+            StandbyActions.onShard(
+                    "drill",
+                    Feature.BACKUP,
+                    4,
+                    (world, shard) -> shard.backup.isPresent()
+                            && shard.primary == world.main
+                            && StandbyActions.isWhole(world.remote)
+                            && world.remote.placement(shard.name).isEmpty(),
+                    BackupActions::drill));
 
     private BackupActions() {}
 
@@ -64,6 +74,28 @@ final class BackupActions {
     /** A shard that is restored only in part, or is fenced, is left to the findings. */
     private static boolean isDone(Reply restore) {
         return restore.ok() || restore.code() == ExitCode.PARTLY.status();
+    }
+
+    /** Restores an independent copy at the other site, and removes it. That gives up no write, and fences nothing. */
+    private static void drill(World world, Shard shard) {
+        if (!world.remote.exists()) {
+            world.init(world.remote, 1, 1);
+        }
+        Backup backup = shard.backup.orElseThrow();
+        String command = "backup restore " + backup.place() + " --only " + shard + " --independent --without-files";
+        RuleViolation.check(
+                Waiting.until(Waiting.LIMIT, () -> isDone(world.run(world.remote, command))),
+                Rule.THERE_IS_A_WAY_ON,
+                () -> "the backup of " + shard + " cannot be restored in another cluster");
+        Set<String> missing = new HashSet<>(backup.keys());
+        missing.removeAll(world.fileNames);
+        missing.removeAll(LossChecks.scan(world.remote, shard.name, shard.application));
+        RuleViolation.check(missing.isEmpty(), Rule.NO_SILENT_LOSS, () -> "the copy of " + shard + " lacks " + missing);
+        RuleViolation.check(
+                Waiting.until(Waiting.LIMIT, () -> world.run(world.remote, "shards remove %s --yes", shard)
+                        .ok()),
+                Rule.THERE_IS_A_WAY_ON,
+                () -> "the copy of " + shard + " cannot be removed");
     }
 
     /** The removal gives up the writes that are neither in the backup nor at a standby that is promoted. */

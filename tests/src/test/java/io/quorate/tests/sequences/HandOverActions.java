@@ -14,6 +14,13 @@ final class HandOverActions {
     static final List<Action> ALL = List.of(
             StandbyActions.onShard("split", Feature.SPLIT, 10, HandOverActions::isSplittable, HandOverActions::split),
             StandbyActions.onShard(
+                    "trim",
+                    Feature.SPLIT,
+                    4,
+                    (world, shard) -> shard.application.equals("kv") && StandbyActions.servesLog(shard),
+                    // Whether it is refused or not, it must delete no key that the shard owns.
+                    (world, shard) -> world.run(shard.primary, "shards trim %s --yes", shard)),
+            StandbyActions.onShard(
                     "switchover",
                     Feature.STANDBY,
                     6,

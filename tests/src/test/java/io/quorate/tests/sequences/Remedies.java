@@ -80,7 +80,7 @@ final class Remedies {
     /**
      * Notes a step as taken, for each finding of its site that names it next.
      *
-     * @param saved whether the step has written its {@code {file}}
+     * @param saved whether the step has written its {@code {file}}, or has found that the disk no longer has the data
      */
     void done(Step step, boolean saved) {
         Duration pause = step.action().kind() == NextAction.Kind.START_NODE ? WAIT : AFTER_COMMAND;

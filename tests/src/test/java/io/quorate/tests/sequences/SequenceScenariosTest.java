@@ -100,6 +100,26 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void gossipLogsThatAreDamagedInDifferentPlacesGiveBackEveryWrite() {
+        check("damaged-gossip", "init 3 3; create s gossip a1,a2,a3; status; damage-all s");
+    }
+
+    @Test
+    void aNodeWithoutShardFilesFindsItsSharedLogDamaged() {
+        check("unnamed-log", "init 3 3; create s paxos a1,a2,a3; lose-files a1 shards; damage-all s");
+    }
+
+    @Test
+    void theReportOfACopyEndsAfterItsDiskIsWiped() {
+        check("wiped-copy", "init 3 3; create s paxos a1,a2,a3; lose-files a2 engines/paxos; status; wipe a2");
+    }
+
+    @Test
+    void aDrillAndATrimLeaveTheirShardsWhole() {
+        check("drill", "init 3 3; create s raft a1,a2,a3; backup; drill s; trim s; split s; trim sa");
+    }
+
+    @Test
     void aRestoredShardTakesNoWritesBesideItsPromotedStandby() {
         check(
                 "restored-primary",

@@ -75,7 +75,7 @@ final class StandbyActions {
     }
 
     /** A site that does not exist yet is started when it is needed. */
-    private static boolean isWhole(Site site) {
+    static boolean isWhole(Site site) {
         return !site.exists()
                 || site.serves(Site.META) && site.missing().findAny().isEmpty();
     }
