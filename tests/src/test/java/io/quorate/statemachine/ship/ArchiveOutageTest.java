@@ -25,7 +25,9 @@ import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,6 +124,28 @@ class ArchiveOutageTest {
         Archive archive = Archive.find(store).orElseThrow();
         assertThat(appendsIn(archive)).isEqualTo(acknowledged);
         assertThat(archive.strays()).isEmpty();
+    }
+
+    @Test
+    void anIdleShardReportsTheLossOfItsArchiveUntilItReturns() throws IOException {
+        Path place = directory.resolve("archive");
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
+            HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
+            Archiver archiver =
+                    new Archiver(slotOf(leader), name -> new DirectoryArchiveStore(place), new Backoff(1, 1000), 7);
+            archiver.start();
+            try {
+                awaitConfirmed(leader, append(leader));
+                Files.move(place, directory.resolve("unmounted"));
+                await().atMost(PATIENCE).until(() -> progress(leader).problem().isPresent());
+
+                Files.move(directory.resolve("unmounted"), place, StandardCopyOption.REPLACE_EXISTING);
+                await().atMost(PATIENCE).until(() -> progress(leader).problem().isEmpty());
+            } finally {
+                archiver.close();
+            }
+        }
     }
 
     /** One entry is more than its backlog, and so waits for no other. */

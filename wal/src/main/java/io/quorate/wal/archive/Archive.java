@@ -170,7 +170,7 @@ public final class Archive {
     /** A name that is taken counts only if it is the newest: those of old versions become free again. */
     private boolean publish(ArchiveManifest next) throws IOException {
         String name = manifestName(next.version());
-        requireThere(MANIFESTS, manifest.version() > 0 ? 1 : 0);
+        checkPresent();
         unnamed.clear(); // whatever is answered, the manifest may be there
         if (store.putIfAbsent(name, next.encode())) {
             List<String> versions = store.list(MANIFESTS);
@@ -186,6 +186,11 @@ public final class Archive {
         }
         manifest = newest(store).orElse(manifest);
         return false;
+    }
+
+    /** Fails if the store has lost the manifests of an archive that was begun. */
+    public void checkPresent() throws IOException {
+        requireThere(MANIFESTS, manifest.version() > 0 ? 1 : 0);
     }
 
     /** A mount point without its file system takes what is written, too. */

@@ -41,6 +41,9 @@ final class Archiver extends RetryingSender {
     private static final int OBJECT_BYTES = 16 << 20;
     private static final Duration IDLE = Duration.ofMillis(500);
 
+    /** An idle shard writes nothing that would reveal the loss of its archive, so it looks for it this often. */
+    private static final Duration CHECK = Duration.ofSeconds(10);
+
     private final ArchiveTarget target;
     private final ArchiveBacklog backlog;
     private final Function<String, ArchiveStore> stores;
@@ -49,6 +52,10 @@ final class Archiver extends RetryingSender {
     private volatile long bytes;
     private volatile long evenNanos = System.nanoTime();
     private boolean toldOfStrays;
+    private long checkedNanos = System.nanoTime();
+
+    /** Whether the failures began with a check. No write is owed then, so they end when the archive opens again. */
+    private boolean checkFailed;
 
     /** Whether the log may not know what is archived: by that alone the next leader tells an empty mount point from a new archive. */
     private boolean owesConfirmation = true;
@@ -101,7 +108,9 @@ final class Archiver extends RetryingSender {
         if (owesConfirmation && manifest.version() > 0) {
             wrote(archived);
         }
-        if (failures == 0) {
+        if (failures == 0 || checkFailed) {
+            failures = 0;
+            checkFailed = false;
             problem = Optional.empty();
         }
         try {
@@ -218,12 +227,22 @@ final class Archiver extends RetryingSender {
                 backlog.beginsAt(next);
                 begin = System.nanoTime();
                 evenNanos = entries.isEmpty() ? begin : evenNanos;
+                checkIfDue(archive);
             } else if (System.nanoTime() - begin >= target.flush().toNanos()
                     || backlog.isUrgent() && next.compareTo(end) > 0) {
                 break;
             }
         }
         return closed ? Optional.of(new Gathered()) : Optional.of(gathered);
+    }
+
+    private void checkIfDue(Archive archive) throws IOException {
+        if (System.nanoTime() - checkedNanos >= CHECK.toNanos()) {
+            checkedNanos = System.nanoTime();
+            checkFailed = failures == 0;
+            archive.checkPresent();
+            checkFailed = false;
+        }
     }
 
     /** The log of a demoted shard is archived to its end at once, so that the successor continues without a gap. */
