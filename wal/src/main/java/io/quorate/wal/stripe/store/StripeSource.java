@@ -136,14 +136,17 @@ final class StripeSource {
     }
 
     /**
-     * Tells the log if damage has destroyed a stripe that could not be read. A node that does not answer may return with its chunk, and a
-     * survey finds the nodes that lack theirs.
+     * Tells the log if damage has destroyed a stripe that could not be read. A node that does not answer may return with its chunk unless
+     * it was removed, and a survey finds the nodes that lack theirs.
      */
     void reportIfDestroyed(ObjectLog log, long stripe) throws InterruptedIOException {
         Map<Integer, ChunkException> wrong = new HashMap<>();
         Set<Integer> possible = new HashSet<>(readAll(stripe, Set.of(), wrong).keySet());
+        List<Integer> seats = object.form().seats(object.version(), stripe);
         wrong.forEach((chunk, why) -> {
-            if (why.problem() != Problem.DAMAGED && why.problem() != Problem.MISSING) {
+            boolean removed = !nodes.all()
+                    .contains(object.seats().get(seats.get(chunk)).place().node());
+            if (why.problem() != Problem.DAMAGED && why.problem() != Problem.MISSING && !removed) {
                 possible.add(chunk);
             }
         });
