@@ -62,10 +62,14 @@ public final class GossipRebuild {
         }
         Peer source = alone.keySet().stream()
                 .max(Comparator.comparingLong(member -> alone.get(member).writes()))
-                .orElseThrow(() -> new AdminException(
-                        "REFUSED",
-                        "no node has closed its replica of shard " + name
-                                + " because of damage; if one reports damage, restart it and repeat this"));
+                .orElseThrow(() ->
+                        new AdminException("REFUSED", "no node that answers has a damaged replica of shard " + name));
+        alone.forEach((member, reach) -> {
+            if (reach.cut()) {
+                warnings.add("the end of the log on " + member.id().node()
+                        + " is unreadable; writes that only it had are lost");
+            }
+        });
         List<String> others = alone.keySet().stream()
                 .filter(member -> !member.equals(source))
                 .map(Peer::address)
@@ -75,7 +79,7 @@ public final class GossipRebuild {
         return new Plan(shard, source, others, known - together.writes(), List.copyOf(warnings));
     }
 
-    /** Returns true if the member answers, and fails if its replica works. */
+    /** Returns true if the member answers, and fails if its replica serves. */
     private boolean answers(Peer member, ShardId name, List<String> warnings) {
         NodeStatus status;
         try {
@@ -86,11 +90,14 @@ public final class GossipRebuild {
                     member.id().node() + " does not answer, so its replica is not read; start it first if you can");
             return false;
         }
-        if (!status.damaged().containsKey(name.value())
-                && status.replica(name).flatMap(ReplicaStatus::role).isPresent()) {
+        if (status.replica(name).flatMap(ReplicaStatus::role).isPresent()) {
             throw new AdminException(
                     "REFUSED",
-                    "the replica of shard " + name + " on " + member.id().node() + " works; run 'quorate repair'");
+                    "the replica of shard " + name + " on " + member.id().node()
+                            + (status.damaged().containsKey(name.value())
+                                    ? " is damaged, but its running state may be the best copy; run 'quorate snapshot take "
+                                            + name + "', restart that node, and repeat this"
+                                    : " works; run 'quorate repair'"));
         }
         return status.peer().equals(member.id());
     }
@@ -102,7 +109,7 @@ public final class GossipRebuild {
             throw changed(name);
         }
         progress.accept("combining the logs on " + confirmed.source().id().node());
-        combine(confirmed.shard(), confirmed.source(), confirmed.others(), Optional.of(roster(confirmed.shard())))
+        combine(confirmed.shard(), confirmed.source(), confirmed.others(), Optional.of(renew(confirmed)))
                 .orElseThrow(() -> changed(name));
         ClusterRepair repair = new ClusterRepair(admin, progress);
         return repair.plan(task -> task.shard().equals(Optional.of(name))).stream()
@@ -110,6 +117,23 @@ public final class GossipRebuild {
                 .filter(result -> !result.repaired())
                 .map(result -> result.task().subject() + ": " + result.detail())
                 .reduce((first, second) -> first + "; " + second);
+    }
+
+    /** Gives the source a new origin, so that it never continues sequence numbers of which a silent member may have more. */
+    private ReplicaRoster renew(Plan plan) {
+        ShardDescriptor shard = plan.shard();
+        ReplicaRoster before = roster(shard);
+        if (!before.joined().containsKey(plan.source())) {
+            throw changed(shard.shard());
+        }
+        MemberOps.Edit edit = new MemberOps.Edit(
+                Optional.of(plan.source()),
+                Optional.of(plan.source().id().node()),
+                Optional.empty(),
+                Optional.of(before.version()));
+        MemberOps.Change change = new MemberOps.Change(
+                shard.shard(), shard.generation().value(), edit, Optional.empty(), false, Optional.of(false));
+        return calls.onMetadata(MemberOps.CHANGE_ROSTER, change).roster();
     }
 
     private ReplicaRoster roster(ShardDescriptor shard) {

@@ -63,6 +63,9 @@ public final class ShardRebuild {
                     "only a Raft or Paxos shard other than meta can be rebuilt this way; see 'quorate recover --help'");
         }
         Survivors census = SurvivorCensus.take(calls, Set.of());
+        if (census.remainsOf(name).recorded().isEmpty()) {
+            throw refused("shard " + name + " is being removed");
+        }
         Optional<ShardRecovery> begun = unfinished(census.plan(Set.of()), name);
         if (begun.filter(found -> found.shard().generation().equals(old.generation()))
                 .isPresent()) {

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 
 /**
  * Writes a damaged replica a new log from the intact batches of all replicas. Each log is in causal order, so it takes turns until no log
- * continues. To its peers the replica then looks like one that went back to a disk image.
+ * continues. The roster must give the replica a new origin, because another one may still have later writes of the old one.
  *
  * <pre>
  * request  version:1 have:vector
@@ -133,7 +133,8 @@ record LogCombination(ShardDescriptor shard, GroupFiles files) implements Combin
             }
             return;
         }
-        if (stored.filter(found -> found.self().joined() > file.self().joined()).isPresent()) {
+        if (stored.filter(found -> found.self().joined() >= file.self().joined())
+                .isPresent()) {
             throw new IOException("the members of shard " + shard.shard() + " have changed; repeat this");
         }
     }
@@ -155,8 +156,9 @@ record LogCombination(ShardDescriptor shard, GroupFiles files) implements Combin
     private Reach combine(VersionVector checkpoint, List<Other> others, Consumer<WriteBatch> into) throws IOException {
         CausalSelection selection = new CausalSelection(checkpoint);
         boolean continued = true;
+        boolean cut = false;
         while (continued) {
-            readOwn(selection, into);
+            cut = readOwn(selection, into);
             VersionVector before = selection.taken();
             for (Other other : others) {
                 Page page = ask(other, selection.taken());
@@ -165,7 +167,7 @@ record LogCombination(ShardDescriptor shard, GroupFiles files) implements Combin
             }
             continued = !selection.taken().equals(before);
         }
-        return new Reach(selection.taken().count(), selection.known().count());
+        return new Reach(selection.taken().count(), selection.known().count(), cut);
     }
 
     private static Page ask(Other other, VersionVector have) throws IOException {
@@ -177,15 +179,31 @@ record LogCombination(ShardDescriptor shard, GroupFiles files) implements Combin
                 in -> new Page(VersionVector.readFrom(in), in.list(WriteBatch::readFrom)));
     }
 
-    /** A crash between the two renames of {@link #replace} leaves the log under its other name. */
-    private void readOwn(CausalSelection selection, Consumer<WriteBatch> into) throws IOException {
+    /** Returns true if the log ends in a gap. A crash between the two renames of {@link #replace} leaves it under its other name. */
+    private boolean readOwn(CausalSelection selection, Consumer<WriteBatch> into) throws IOException {
         Path log = Files.isDirectory(files.log()) ? files.log() : files.replacedLog();
-        if (Files.isDirectory(log)) {
-            ReplicaLog.readIntact(Directory.onDisk(log), batch -> {
-                if (selection.take(batch)) {
-                    into.accept(batch);
-                }
-            });
+        if (!Files.isDirectory(log)) {
+            return true;
         }
+        boolean[] cut = {true};
+        try {
+            ReplicaLog.readIntact(
+                    Directory.onDisk(log),
+                    item -> {
+                        cut[0] = false;
+                        if (item instanceof StoredItem.Marker marker) {
+                            selection.heardOf(marker.floor());
+                        } else if (item instanceof WriteBatch batch && selection.take(batch)) {
+                            into.accept(batch);
+                        }
+                    },
+                    gap -> cut[0] = true);
+        } catch (IOException e) {
+            if (!DiskErrors.isDamage(e)) {
+                throw e;
+            }
+            return true;
+        }
+        return cut[0];
     }
 }

@@ -73,24 +73,35 @@ public final class ReplicaLog implements Closeable {
     /** Passes on each batch of a damaged log that can still be read, and describes what it has skipped, if anything. */
     public static String readIntact(Directory directory, Consumer<WriteBatch> into) throws IOException {
         SkippedGaps skipped = new SkippedGaps();
+        readIntact(
+                directory,
+                item -> {
+                    if (item instanceof WriteBatch batch) {
+                        into.accept(batch);
+                    }
+                },
+                skipped::add);
+        return skipped.describe();
+    }
+
+    /** Passes on each item of a damaged log that can still be read, and a description of each gap in its place. */
+    public static void readIntact(Directory directory, Consumer<StoredItem> into, Consumer<String> gaps)
+            throws IOException {
         IntactEntries.read(directory, new IntactEntries.Visitor() {
             @Override
             public void visit(LogEntry entry, EntryPosition position) {
                 try {
-                    if (ItemRecord.decode(entry, directory.pathOf("")).item() instanceof WriteBatch batch) {
-                        into.accept(batch);
-                    }
+                    into.accept(ItemRecord.decode(entry, directory.pathOf("")).item());
                 } catch (ReplicaLogException e) {
-                    skipped.add(e.getMessage());
+                    gaps.accept(e.getMessage());
                 }
             }
 
             @Override
             public void skipped(LogGap gap) {
-                skipped.add(gap.describe());
+                gaps.accept(gap.describe());
             }
         });
-        return skipped.describe();
     }
 
     private void recover() throws IOException {

@@ -49,6 +49,7 @@ class LogCombinationTest {
             List.of(new Peer(A, "127.0.0.1:1", Role.VOTER), new Peer(B, "127.0.0.1:2", Role.VOTER)),
             Consensus.GOSSIP);
     private static final ReplicaRoster ROSTER = ReplicaRoster.founding(SHARD.peers());
+    private static final ReplicaRoster RENEWED = ROSTER.with(SHARD.peers().get(0));
 
     /** The origins take turns, and each write depends on the one before it. Three of them fill a page. */
     private static final List<WriteBatch> WRITES = IntStream.range(0, 8)
@@ -72,14 +73,15 @@ class LogCombinationTest {
         return new GroupFiles(directory.resolve(peer.node().value()), SHARD.groupId());
     }
 
-    private ReplicaLog open(PeerId peer) throws IOException {
+    private ReplicaLog open(PeerId peer, long joined) throws IOException {
         LogIdentity identity = new LogIdentity(SHARD.cluster(), SHARD.shard(), SHARD.generation());
-        return ReplicaLog.open(Directory.onDisk(files(peer).log()), identity, new Origin(peer, 0), ReplicaLog.LIMITS);
+        return ReplicaLog.open(
+                Directory.onDisk(files(peer).log()), identity, new Origin(peer, joined), ReplicaLog.LIMITS);
     }
 
     private CombinableLog damaged(PeerId peer, int... writes) throws IOException {
         files(peer).begin(ReplicaFile.of(peer, ROSTER).orElseThrow());
-        try (ReplicaLog log = open(peer)) {
+        try (ReplicaLog log = open(peer, 0)) {
             log.append(List.<StoredItem>copyOf(WRITES));
         }
         try (Stream<Path> all = Files.list(files(peer).log())) {
@@ -97,7 +99,7 @@ class LogCombinationTest {
 
     private List<WriteBatch> replayed(VersionVector checkpoint) throws IOException {
         List<WriteBatch> batches = new ArrayList<>();
-        try (ReplicaLog log = open(A)) {
+        try (ReplicaLog log = open(A, 1)) {
             log.replay(checkpoint, batches::add);
         }
         return batches;
@@ -108,9 +110,9 @@ class LogCombinationTest {
         CombinableLog own = damaged(A, 1, 6);
         List<CombinableLog.Other> others = List.of(damaged(B, 0, 5)::answer);
 
-        assertThat(own.preview(Optional.empty(), List.of())).isEqualTo(new Reach(1, 8));
-        assertThat(own.preview(Optional.empty(), others)).isEqualTo(new Reach(8, 8));
-        assertThat(own.replace(Optional.empty(), others, A, ROSTER)).isEqualTo(new Reach(8, 8));
+        assertThat(own.preview(Optional.empty(), List.of())).isEqualTo(new Reach(1, 8, false));
+        assertThat(own.preview(Optional.empty(), others)).isEqualTo(new Reach(8, 8, false));
+        assertThat(own.replace(Optional.empty(), others, A, RENEWED)).isEqualTo(new Reach(8, 8, false));
         assertThat(replayed(VersionVector.EMPTY)).isEqualTo(WRITES);
     }
 
@@ -121,10 +123,19 @@ class LogCombinationTest {
         Encoder checkpoint = new Encoder();
         first(3).writeTo(checkpoint);
 
-        assertThat(own.preview(Optional.empty(), others)).isEqualTo(new Reach(2, 8));
-        assertThat(own.replace(Optional.of(checkpoint.toBytes()), others, A, ROSTER))
-                .isEqualTo(new Reach(5, 8));
+        assertThat(own.preview(Optional.empty(), others)).isEqualTo(new Reach(2, 8, false));
+        assertThat(own.replace(Optional.of(checkpoint.toBytes()), others, A, RENEWED))
+                .isEqualTo(new Reach(5, 8, false));
         assertThat(replayed(first(3))).isEqualTo(WRITES.subList(3, 5));
+    }
+
+    @Test
+    void anUnreadableLastWriteIsReportedAndItsOriginIsNotContinued() throws IOException {
+        CombinableLog own = damaged(A, 7);
+
+        assertThat(own.preview(Optional.empty(), List.of())).isEqualTo(new Reach(7, 7, true));
+        assertThatThrownBy(() -> own.replace(Optional.empty(), List.of(), A, ROSTER))
+                .hasMessageContaining("have changed");
     }
 
     @Test
@@ -133,11 +144,11 @@ class LogCombinationTest {
         CombinableLog.Other silent = request -> {
             throw new IOException("no answer");
         };
-        assertThatThrownBy(() -> own.replace(Optional.empty(), List.of(silent), A, ROSTER))
+        assertThatThrownBy(() -> own.replace(Optional.empty(), List.of(silent), A, RENEWED))
                 .hasMessage("no answer");
         Files.move(files(A).log(), files(A).replacedLog());
 
-        own.replace(Optional.empty(), List.of(damaged(B, 4)::answer), A, ROSTER);
+        own.replace(Optional.empty(), List.of(damaged(B, 4)::answer), A, RENEWED);
 
         assertThat(replayed(VersionVector.EMPTY)).isEqualTo(WRITES);
         assertThat(files(A).replacedLog()).doesNotExist();

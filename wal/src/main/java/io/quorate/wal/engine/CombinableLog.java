@@ -20,8 +20,9 @@ public interface CombinableLog {
      *
      * @param writes the number of writes that can be applied in causal order
      * @param known the number of writes that are known to have existed
+     * @param cut whether the end of this replica's log cannot be read, so that further writes may have existed
      */
-    record Reach(long writes, long known) {}
+    record Reach(long writes, long known, boolean cut) {}
 
     /** Returns the next intact writes for a replica that combines its log with this one. */
     Bytes answer(Bytes request) throws IOException;

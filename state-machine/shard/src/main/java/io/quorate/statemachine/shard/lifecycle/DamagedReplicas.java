@@ -114,7 +114,7 @@ public final class DamagedReplicas {
     void requireCopy(ShardDescriptor shard) throws IOException {
         synchronized (lives) {
             checkOpen();
-            if (copiesOf(shard).stream().allMatch(kept::isDetached)) {
+            if (lives.copyOf(shard).isEmpty()) {
                 lives.copyDamaged(shard);
             }
         }

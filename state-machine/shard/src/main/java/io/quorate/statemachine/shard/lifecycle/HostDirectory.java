@@ -108,6 +108,18 @@ final class HostDirectory {
                 : checkpoints(shard.groupId());
     }
 
+    /** Corrects the engine of a shard whose description is lost everywhere. A recovery has recorded it as a Raft shard. */
+    ShardDescriptor asStored(ShardDescriptor shard) {
+        String group = shard.groupId().toString();
+        boolean gossip = Files.exists(engine(Consensus.GOSSIP.engine()).resolve(group));
+        if (!shard.consensus().equals(Consensus.RAFT)
+                || Files.exists(raft.resolve(group))
+                || !gossip && Files.notExists(checkpoints(shard.groupId()))) {
+            return shard;
+        }
+        return shard.withConsensus(gossip ? Consensus.GOSSIP : Consensus.of("paxos"));
+    }
+
     /** Returns the groups that have a log or checkpoints here. */
     Set<UUID> storedGroups() {
         return Stream.of(raft, root.resolve("checkpoints"), engine(Consensus.GOSSIP.engine()))

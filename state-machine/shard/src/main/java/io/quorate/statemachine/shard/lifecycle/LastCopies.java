@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.HeldWritesReader;
 import io.quorate.statemachine.replica.LogChain;
@@ -105,8 +106,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
                 directory.checkpointsOf(shard),
                 directory.committed(group),
                 directory.marks(group));
-        ReplicaCopy copy = new ReplicaCopy(
-                parts, settings.stores(), settings.applications().apply(shard.application()));
+        ReplicaCopy copy = new ReplicaCopy(parts, settings.stores(), applicationOf(shard));
         if (SetAsideReplica.Cause.of(reason) == SetAsideReplica.Cause.DAMAGE || !engine.holds(group)) {
             copy.damaged();
             if (parts.log() instanceof ClosedGroup.Ordered) {
@@ -121,6 +121,14 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
                 reason,
                 replica.id()));
         return kept;
+    }
+
+    private Optional<Application> applicationOf(ShardDescriptor shard) {
+        try {
+            return Optional.of(settings.applications().apply(shard.application()));
+        } catch (IllegalArgumentException unknown) {
+            return Optional.empty();
+        }
     }
 
     /** Stands for a log that its engine no longer has. The remains are those of a damaged shared log, which that engine cannot read. */

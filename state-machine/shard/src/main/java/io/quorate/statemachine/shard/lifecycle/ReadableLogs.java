@@ -62,6 +62,7 @@ final class ReadableLogs implements PeerTransport.Receiver {
     /** Reads all of this node's replica; empty if it has none of that generation. */
     Optional<ReadableLog> describe(ShardDescriptor shard) throws IOException {
         ShardLives lives = host.lives();
+        OfferedShards.checkStored(host.settings(), shard);
         lives.adopt(shard);
         Optional<ShardDescriptor> stored = lives.descriptors().stream()
                 .filter(found -> found.groupId().equals(shard.groupId()))

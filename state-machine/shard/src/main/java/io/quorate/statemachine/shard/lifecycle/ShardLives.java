@@ -210,7 +210,7 @@ final class ShardLives {
     synchronized void adopt(ShardDescriptor shard) {
         if (damage.lacksFile(shard) && lives(shard.shard()).isEmpty()) {
             damage.close(shard, DamagedReplicas.NO_FILE);
-            put(new ShardFile(shard, ShardFile.State.OPEN, false, Optional.empty()));
+            put(new ShardFile(directory.asStored(shard), ShardFile.State.OPEN, false, Optional.empty()));
         }
     }
 
@@ -562,12 +562,16 @@ final class ShardLives {
         kept.list().stream().filter(copy -> copy.stemsFromDamageIn(shard)).forEach(copy -> kept.detach(copy.id()));
     }
 
+    /** Returns a warrant if a closed replica has been copied since the start. An earlier copy may lack later writes. */
+    synchronized Optional<Warrant> copyOf(ShardDescriptor shard) {
+        return Optional.ofNullable(copied.get(shard.groupId())).flatMap(id -> Warrant.copied(copies.kept(), id));
+    }
+
     private Warrant closeAndCopy(ShardDescriptor shard, String reason) throws IOException {
         damage.noteLeaving(shard, reason);
         try {
             served.close(shard);
-            Optional<Warrant> earlier =
-                    Optional.ofNullable(copied.get(shard.groupId())).flatMap(id -> Warrant.copied(copies.kept(), id));
+            Optional<Warrant> earlier = copyOf(shard);
             if (earlier.isPresent()) {
                 return earlier.get();
             }

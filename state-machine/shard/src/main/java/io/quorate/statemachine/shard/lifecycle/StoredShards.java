@@ -23,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads and checks a starting node's shards before any is opened. Damage closes only the replicas that it affects. Their files stay in place,
@@ -36,6 +38,8 @@ record StoredShards(
         Engines engines,
         DamageRecords damage,
         Map<UUID, ShardFile> files) {
+    private static final Logger log = LoggerFactory.getLogger(StoredShards.class);
+
     /** @throws IOException if something is foreign, of a newer version, or fails for another reason than damage */
     void read() throws IOException {
         damage.load();
@@ -85,10 +89,15 @@ record StoredShards(
         try {
             engines.start(engine);
         } catch (IOException e) {
-            if (!DiskErrors.isPermanentDamage(e)) {
-                throw e;
+            if (DiskErrors.isPermanentDamage(e)) {
+                moveAway(engine);
+            } else {
+                log.warn(
+                        "[{}] the engine {} cannot start, but no shard needs it: {}",
+                        settings.self(),
+                        engine,
+                        e.toString());
             }
-            moveAway(engine);
         }
     }
 

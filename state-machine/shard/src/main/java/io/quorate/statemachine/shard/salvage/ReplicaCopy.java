@@ -62,7 +62,7 @@ public final class ReplicaCopy {
 
     private final Parts parts;
     private final StateStoreFactory stores;
-    private final Application application;
+    private final Optional<Application> known;
     private long lastLsn;
     private boolean damaged;
 
@@ -80,9 +80,14 @@ public final class ReplicaCopy {
     private long lastIndex = Long.MAX_VALUE;
 
     public ReplicaCopy(Parts parts, StateStoreFactory stores, Application application) {
+        this(parts, stores, Optional.of(application));
+    }
+
+    /** Without its application, a replica is kept as its checkpoint and a list of the later entries. */
+    public ReplicaCopy(Parts parts, StateStoreFactory stores, Optional<Application> application) {
         this.parts = parts;
         this.stores = stores;
-        this.application = application;
+        this.known = application;
     }
 
     /** Declares the replica damaged. Its files are then kept even if nothing can be read from them. */
@@ -194,6 +199,14 @@ public final class ReplicaCopy {
                 replay(log, state, live);
             } else if (witness) {
                 listUnapplied((ClosedGroup.Ordered) parts.log(), -1, new SalvageLines(out), true);
+            } else if (known.isEmpty()) {
+                unread = "the node lacks its application, so the entries after its checkpoint are only listed";
+                linkCheckpoint(state);
+                long index = new CheckpointStorage(state)
+                        .newest()
+                        .map(StateCheckpoint::index)
+                        .orElse(-1L);
+                listUnapplied((ClosedGroup.Ordered) parts.log(), index, new SalvageLines(out), false);
             } else {
                 replay((ClosedGroup.Ordered) parts.log(), state, live, new SalvageLines(out));
             }
@@ -201,10 +214,14 @@ public final class ReplicaCopy {
         DurableFiles.deleteTree(live);
     }
 
-    private void replay(ClosedGroup.Unordered log, Path state, Path live) throws IOException {
+    private void linkCheckpoint(Path state) throws IOException {
         if (checkpoint.isPresent()) {
             LinkedTrees.link(checkpoint.get(), state.resolve(checkpoint.get().getFileName()));
         }
+    }
+
+    private void replay(ClosedGroup.Unordered log, Path state, Path live) throws IOException {
+        linkCheckpoint(state);
         try (CheckpointedStore store = new CheckpointedStore(
                 stores,
                 live,
@@ -223,7 +240,7 @@ public final class ReplicaCopy {
 
     private void replay(ClosedGroup.Ordered log, Path state, Path live, SalvageLines lines) throws IOException {
         ShardDescriptor shard = parts.shard();
-
+        Application application = known.orElseThrow();
         try (StateStore store = OwnStores.of(stores, application, shard.shard()).open(live, checkpoint)) {
             ReplicaStateMachine machine = new ReplicaStateMachine(
                     store,
