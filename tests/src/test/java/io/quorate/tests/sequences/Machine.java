@@ -62,6 +62,7 @@ final class Machine {
     boolean refusesToStart;
 
     private String address = freeAddress();
+    private final Set<String> formerAddresses = new HashSet<>();
     private Optional<QuorateServer> server = Optional.empty();
     private Optional<ChildProcess> process = Optional.empty();
     private Optional<AdminClient> admin = Optional.empty();
@@ -82,8 +83,14 @@ final class Machine {
         return address;
     }
 
+    /** Also returns true for an address that it has left, which a finding names if no node has heard of the move. */
+    boolean hasHad(String other) {
+        return address.equals(other) || formerAddresses.contains(other);
+    }
+
     void changeAddress() {
         moved = true;
+        formerAddresses.add(address);
         address = freeAddress();
     }
 

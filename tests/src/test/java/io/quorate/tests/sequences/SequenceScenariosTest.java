@@ -115,6 +115,16 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void aReplicaIsSetAsideAlthoughNoSurvivorKnowsItsEngineOrApplication() {
+        check("undescribed", "init 3 1; create s paxos a1,a2; status; lose-files a2 shards; stop a1; recover a1");
+    }
+
+    @Test
+    void aFileIsReportedLostIfItsOnlyChunkOnAPresentNodeRots() {
+        check("removed-and-rotten", "init 2 2; create s raft a1,a2; put-file s; stop a1; recover a1; rot-chunk a2");
+    }
+
+    @Test
     void aDrillAndATrimLeaveTheirShardsWhole() {
         check("drill", "init 3 3; create s raft a1,a2,a3; backup; drill s; trim s; split s; trim sa");
     }

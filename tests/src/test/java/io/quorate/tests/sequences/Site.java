@@ -71,8 +71,7 @@ final class Site {
     /** Returns the machine that a finding names, by its node's name or its address. */
     Optional<Machine> named(String node) {
         return machines.stream()
-                .filter(machine ->
-                        machine.name.equals(node) || machine.address().equals(node))
+                .filter(machine -> machine.name.equals(node) || machine.hasHad(node))
                 .findFirst();
     }
 
