@@ -82,6 +82,10 @@ public final class ShardSplit {
             } else {
                 plan.set(Optional.of(newPlan(request)));
             }
+            if (plan.isAt(Stage.COMMITTED)) {
+                RecoveredHalves.promote(admin, plan.get(), progress);
+                plan.advance(Stage.DONE);
+            }
             return plan.get().isDone()
                     ? new HandOverReport(source.id, names(), Optional.empty(), List.of())
                     : split(request.maxPause());

@@ -1,10 +1,12 @@
 package io.quorate.failover.recovery;
 
+import io.quorate.failover.handover.RecoveredHalves;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.failover.recovery.plan.ShardRemains;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
@@ -98,6 +100,7 @@ final class RecoveryRun {
         each(Treatment.NONE, this::announceRoster);
         each(Treatment.REBUILD, this::readmit);
         each(Treatment.DROP_LOST, this::dropLost);
+        each(Treatment.REBUILD, this::reopenSplits);
         if (!plan.named().isEmpty()) {
             progress.accept("removing the lost nodes from the cluster");
         }
@@ -282,6 +285,15 @@ final class RecoveryRun {
                     && replica.shard().generation().recovered().equals(next.generation())) {
                 call(replica.peer(), ShardOps.CLOSE, new ShardOps.Close(replica.shard(), Optional.empty()));
             }
+        }
+    }
+
+    private void reopenSplits(ShardDescriptor rebuilt) {
+        if (rebuilt.standby()) {
+            census.metadata().shards().stream()
+                    .filter(ShardRecord::split)
+                    .forEach(split -> RecoveredHalves.reopenSplit(
+                            admin, split.descriptor().shard(), rebuilt.shard()));
         }
     }
 

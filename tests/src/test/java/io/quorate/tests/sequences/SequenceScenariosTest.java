@@ -125,6 +125,11 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void aHalfThatLosesItsPromotionTakesItsOwnKeysAgain() {
+        check("demoted-half", "init 3 3; create s raft a1,a2,a3; backup; status; status; split s; damage-all sb");
+    }
+
+    @Test
     void aDrillAndATrimLeaveTheirShardsWhole() {
         check("drill", "init 3 3; create s raft a1,a2,a3; backup; drill s; trim s; split s; trim sa");
     }

@@ -59,7 +59,7 @@ public final class HandOverOps {
         }
     }
 
-    /** Promotes a standby, but only if its log ends with this LSN and history. */
+    /** Promotes a standby, but only if its log ends with this LSN and history. A stamp in the inheritance says that entries are lost. */
     public record Inherit(ShardId shard, long lsn, Bytes history, Bytes inheritance) implements ShardRequest {}
 
     private HandOverOps() {}

@@ -25,7 +25,10 @@ public record HandOverPlan(
         Optional<String> archives,
         List<LogOps.SlotChange> slots,
         Optional<Arbiter> arbiter) {
-    /** How far it has come. A compare-and-set from {@code PREPARING} decides between a switchover and its abort. */
+    /**
+     * How far it has come. A compare-and-set from {@code PREPARING} decides between a switchover and its abort. A split
+     * is {@code COMMITTED} only if a recovery has lost the promotion of a half.
+     */
     public enum Stage {
         PREPARING,
         ABORTING,

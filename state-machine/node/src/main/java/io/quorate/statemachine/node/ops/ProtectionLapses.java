@@ -7,6 +7,7 @@ import static io.quorate.statemachine.cluster.status.NextAction.run;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
+import io.quorate.statemachine.cluster.recovery.LostPromotion;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
@@ -210,7 +211,16 @@ public final class ProtectionLapses {
                         id,
                         "standby",
                         "this standby has not heard from its primary since its leader started",
-                        List.of(WAIT, NextAction.INSPECT)));
+                        List.of(WAIT, NextAction.INSPECT)))
+                .or(() -> Optional.of(standby.shipping().standing())
+                        .filter(standing ->
+                                silence.isEmpty() && LostPromotion.isPossible(standby.descriptor(), standing.history()))
+                        .map(standing -> new Lapse(
+                                id,
+                                "standby",
+                                "it was recovered as a standby, and hears from no primary; if it took writes before, the"
+                                        + " recovery has lost its promotion (run 'quorate standby promote')",
+                                List.of(WAIT, NextAction.INSPECT, giveUp("standby", "promote", id.value())))));
     }
 
     private Lapse replaced(HostedShard shard) {

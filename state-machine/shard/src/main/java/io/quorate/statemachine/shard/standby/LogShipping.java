@@ -342,6 +342,10 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public CompletableFuture<AppendOutcome> inherit(Inheritance inheritance, Duration timeout) {
+        if (inheritance.stamp().isPresent()) {
+            return counted(
+                    standing().standby(), new StampedPromotion(shard, appends).inheritIncomplete(inheritance, timeout));
+        }
         LogRecord promotion = new StampedPromotion(shard, appends).inheriting(inheritance);
         int level = inheritance.keys().isPresent() ? VersionSupport.OWNERSHIP : VersionSupport.EMBEDDING;
         return counted(standing().standby(), system.append(promotion, level, "splits and switchovers", timeout));

@@ -40,14 +40,24 @@ record StampedPromotion(ShardContext shard, ShardAppends appends) {
         if (!restored || !shard.state().facts().standing().standby()) {
             return appends.appendInternal(plain, timeout);
         }
-        // Like a new shard, one that is restored from an older copy gets the level if all its members have it.
-        // The stamp raises it.
+        return appendRaising(renumbering(besides), plain, timeout);
+    }
+
+    /** Promotes a half of a split whose log may lack entries of its predecessor. */
+    CompletableFuture<AppendOutcome> inheritIncomplete(Inheritance inheritance, Duration timeout) {
+        LogRecord stamped = inheritance.stamped(now(true)).promotion(group());
+        LogRecord plain = LogRecord.sessionless(EntryKind.PROMOTE, FollowedLog.promotion(group(), false));
+        return hasLevel() ? appends.appendInternal(stamped, timeout) : appendRaising(stamped, plain, timeout);
+    }
+
+    /** Like a new shard, one that begins with an older copy gets the level if all its members have it. The stamp raises it. */
+    private CompletableFuture<AppendOutcome> appendRaising(LogRecord stamped, LogRecord plain, Duration timeout) {
         LogVersions raised = new LogVersions(
                 VersionSupport.OWNERSHIP, shard.state().facts().versions().applyVersion());
         return new VersionAgreement(shard)
                 .survey()
-                .thenCompose(survey -> appends.appendInternal(
-                        survey.objections(raised).isEmpty() ? renumbering(besides) : plain, timeout));
+                .thenCompose(survey ->
+                        appends.appendInternal(survey.objections(raised).isEmpty() ? stamped : plain, timeout));
     }
 
     /** Returns the record for a log that has all entries of its predecessor. Its revisions continue. */
