@@ -81,7 +81,7 @@ class LineageTest {
         start("a");
 
         assertThat(nodes.attempt("kv put s late refused" + atA).status()).isNotZero();
-        awaitFinding("was removed since", atA);
+        awaitFinding("was removed since", "standby promote s", atA);
         nodes.run("standby promote s --yes" + atA);
         nodes.run("kv put s second written" + atA);
     }
@@ -123,7 +123,7 @@ class LineageTest {
         guardAndBackUp();
         nodes.stop("b");
         nodes.run("shards remove s --yes" + atA);
-        assertRestoredFenced("had an arbiter", atA);
+        assertRestoredFenced("had an arbiter", "standby promote s", atA);
 
         nodes.run("standby promote s --yes" + atA);
         nodes.run("kv put s second written" + atA);
@@ -149,7 +149,7 @@ class LineageTest {
         start("d");
         String atD = " --server " + addresses.get(3);
         nodes.run("init --voters 1" + atD);
-        assertRestoredFenced("was promoted in its place", atD);
+        assertRestoredFenced("was promoted in its place", "shards remove s", atD);
         nodes.run("kv put s second successor" + atB);
 
         nodes.run("shards remove s --yes" + atC);
@@ -200,19 +200,19 @@ class LineageTest {
         nodes.run("backup create " + directory.resolve("backups") + atA);
     }
 
-    private void assertRestoredFenced(String reason, String at) {
+    private void assertRestoredFenced(String reason, String action, String at) {
         CommandRun run = nodes.attempt(restore + " --only s --timeout 60s" + at);
         assertThat(run.status()).as("%s", run).isEqualTo(ExitCode.PARTLY.status());
         assertThat(run.err()).contains(reason);
         assertThat(nodes.attempt("kv put s late refused" + at).status()).isEqualTo(ExitCode.REFUSED.status());
-        awaitFinding("restore_fenced", at);
+        awaitFinding("restore_fenced", action, at);
     }
 
-    private void awaitFinding(String text, String at) {
+    private void awaitFinding(String text, String action, String at) {
         await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> assertThat(
                         nodes.attempt("status --json" + at).out())
                 .contains(text)
-                .containsPattern("\"standby\",\\s*\"promote\",\\s*\"s\""));
+                .containsPattern('"' + action.replace(" ", "\",\\s*\"") + '"'));
     }
 
     private void start(String node) throws IOException {
