@@ -36,6 +36,12 @@ record SalvageLines(OutputStream out) {
         write(put(line, "entry", payload));
     }
 
+    void unappliedRow(long index, Bytes key, Bytes row) {
+        ObjectNode line =
+                JsonNodeFactory.instance.objectNode().put("index", index).put("outcome", "unknown");
+        write(put(put(line, "key", key), "row", row));
+    }
+
     void key(OptionalLong lsn, Bytes key, Bytes value) {
         ObjectNode line = JsonNodeFactory.instance.objectNode();
         lsn.ifPresent(written -> line.put("lsn", written));

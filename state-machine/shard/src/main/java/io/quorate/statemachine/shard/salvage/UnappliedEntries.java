@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.salvage;
 
+import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
@@ -10,6 +11,7 @@ import io.quorate.wal.recovery.LogGap;
 import io.quorate.wal.recovery.LogSalvage;
 import io.quorate.wal.recovery.SkippedGaps;
 import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.ship.ShippedState;
 import java.util.List;
 
 /** Lists the writes of a log that cannot be applied, and reads past its gaps. Their LSNs and outcomes are unknown. Not thread-safe. */
@@ -62,7 +64,17 @@ final class UnappliedEntries implements LogSalvage.Entries {
                         ShippedEntries.decode(record.payload()).entries().stream()
                                 .map(LogEntry::record)
                                 .toList());
+            } else if (record.kind() == EntryKind.STATE) {
+                list(index, ShippedState.decode(record.payload()));
             }
+        }
+    }
+
+    /** A standby, a restored shard and the half of a split may have their first writes only as the parts of a copied state. */
+    private void list(long index, ShippedState part) {
+        if (part.range().keyspace() == Keyspace.USER.ordinal()) {
+            part.rows().forEach(row -> lines.unappliedRow(index, row.key(), row.value()));
+            count += part.rows().size();
         }
     }
 
