@@ -56,6 +56,10 @@ public final class RecoveredHalves {
                     "shard " + half.id,
                     half::state,
                     now -> now.lsn() >= last);
+            if (state.timelines().lives().isEmpty()) {
+                progress.accept("shard " + half.id + " has no state left, and stays a standby; see 'quorate status'");
+                continue;
+            }
             progress.accept("promoting shard " + half.id + " again, after entry " + state.lsn());
             Inheritance keys = KeyDivision.inheritance(
                     plan.division().orElseThrow(), half.id, List.of(), VersionSupport.OWNERSHIP);

@@ -43,10 +43,14 @@ final class DamagedCluster implements AutoCloseable {
         return ClusterAdmin.of(addresses);
     }
 
-    private void note(String shard) {
+    ShardDescriptor descriptor(String shard) {
         try (ClusterAdmin admin = admin()) {
-            shards.put(shard, admin.find(new ShardId(shard)));
+            return admin.find(new ShardId(shard));
         }
+    }
+
+    private void note(String shard) {
+        shards.put(shard, descriptor(shard));
     }
 
     void create(String shard, String engine, String application) {

@@ -1,5 +1,6 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.wal.log.EntryKind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -93,17 +94,29 @@ final class RepairActions {
      * A checksum covers a record of a log, but the whole of a checkpoint's file. The keys under the checksum that breaks are overwritten too,
      * so that a search of the disk finds exactly the intact ones.
      */
-    private static void harm(World world, Path file, String part, Harm harm, double place) {
+    private static void harm(World world, Path file, String part, Harm harm, double fraction) {
         String before = Disk.contents(file);
         Disk.rewrite(file, before);
-        int offset = harm.apply(file, place);
+        int offset = harm.apply(file, fraction);
         Set<String> spoiled = part.equals(LOG) ? world.ledger.keysNear(before, offset) : WriteLedger.keysIn(before);
         if (Files.exists(file)) {
-            String after = Disk.contents(file);
-            for (String key : spoiled) {
-                after = after.replace(key, "K" + key.substring(1));
+            // These records hold many keys, which are lost together, and only if the record is struck.
+            List<LogRecords.Span> copies =
+                    part.equals(LOG) ? LogRecords.in(before, List.of(EntryKind.STATE, EntryKind.SHIPPED)) : List.of();
+            StringBuilder after = new StringBuilder(Disk.contents(file));
+            for (String key : WriteLedger.keysIn(before)) {
+                for (int at = after.indexOf(key); at >= 0; at = after.indexOf(key, at + 1)) {
+                    int place = at;
+                    if (copies.stream()
+                            .filter(copy -> copy.has(place))
+                            .findFirst()
+                            .map(copy -> copy.has(offset))
+                            .orElse(spoiled.contains(key))) {
+                        after.setCharAt(at, 'K');
+                    }
+                }
             }
-            Disk.rewrite(file, after);
+            Disk.rewrite(file, after.toString());
         }
     }
 

@@ -130,6 +130,11 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void halvesWhoseCopiedStateIsDamagedGiveBackTheirWrites() {
+        check("damaged-halves", "init 3 3; create s paxos a1,a2,a3; status; status; status; split s; damage-all sb");
+    }
+
+    @Test
     void aDrillAndATrimLeaveTheirShardsWhole() {
         check("drill", "init 3 3; create s raft a1,a2,a3; backup; drill s; trim s; split s; trim sa");
     }

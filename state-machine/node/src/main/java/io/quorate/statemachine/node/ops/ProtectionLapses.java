@@ -215,12 +215,22 @@ public final class ProtectionLapses {
                 .or(() -> Optional.of(standby.shipping().standing())
                         .filter(standing ->
                                 silence.isEmpty() && LostPromotion.isPossible(standby.descriptor(), standing.history()))
-                        .map(standing -> new Lapse(
-                                id,
-                                "standby",
-                                "it was recovered as a standby, and hears from no primary; if it took writes before, the"
-                                        + " recovery has lost its promotion (run 'quorate standby promote')",
-                                List.of(WAIT, NextAction.INSPECT, giveUp("standby", "promote", id.value())))));
+                        .map(standing -> unpromoted(id, standing)));
+    }
+
+    private static Lapse unpromoted(ShardId id, Standing standing) {
+        boolean whole = !standing.history().lives().isEmpty() && !standing.copying();
+        return new Lapse(
+                id,
+                "standby",
+                "it was recovered as a standby, and hears from no primary; if it took writes before, the recovery has lost "
+                        + (whole
+                                ? "its promotion (run 'quorate standby promote')"
+                                : "its state (run 'quorate shards remove', and restore it or create it again)"),
+                List.of(
+                        WAIT,
+                        NextAction.INSPECT,
+                        whole ? giveUp("standby", "promote", id.value()) : giveUp("shards", "remove", id.value())));
     }
 
     private Lapse replaced(HostedShard shard) {
