@@ -45,6 +45,12 @@ public interface OwnState {
         return Optional.empty();
     }
 
+    /**
+     * Tells the state which apply version is in force, so that it can save and hash itself as the other builds of that version do. It is
+     * called before any other method with the version of the save, and again whenever the log raises the version.
+     */
+    default void useVersion(int applyVersion) throws Exception {}
+
     /** Releases connections and memory. It need not write anything. */
     default void close() throws Exception {}
 
