@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * <p>A {@link io.quorate.statemachine.own.StatefulApplication} is compared by its digest and by the answers to {@link #queries}; it needs at
  * least one of them. It is also saved and opened between entries, and compared around each refusal.
  *
- * <p>Increments are legal: each entry is applied to a state once. An apply function that throws is a finding. Entries are applied by
+ * <p>Increments are legal: each entry is applied to a state once. Commands that {@link Application#validate} rejects are skipped.
+ * An apply function that throws is a finding. Entries are applied by
  * the {@linkplain Application#version() newest version}; to check an older one that the application still has, check a subclass whose
  * {@code version()} is that one. Not thread-safe.
  */
@@ -126,7 +127,7 @@ public final class ApplicationCheck {
         for (int i = 0; i < histories; i++) {
             if (onlyHistory == ALL || onlyHistory == i) {
                 SplittableRandom random = new SplittableRandom(seed + i);
-                History history = History.generate(random.split(), length(i), commands);
+                History history = History.generate(random.split(), length(i), commands, application.get());
                 Path place = directory.resolve("history-" + i);
                 HistoryCheck check = new HistoryCheck(history, stores.get(), place, application, queries, random);
                 interruptions += replayable(i, check::run);

@@ -7,8 +7,10 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
 /** The user's application, with its manners watched. */
 final class GuardedApplication implements Application {
@@ -33,6 +35,21 @@ final class GuardedApplication implements Application {
     @Override
     public int oldestVersion() {
         return application.oldestVersion();
+    }
+
+    @Override
+    public void validate(Bytes command, int applyVersion) {
+        application.validate(command, applyVersion);
+    }
+
+    @Override
+    public OptionalInt trimsSinceVersion() {
+        return application.trimsSinceVersion();
+    }
+
+    @Override
+    public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
+        return application.trim(entry, keeps, from, transaction);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.tests.kit;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.wal.apply.BatchSequencer;
@@ -36,11 +37,16 @@ record History(List<EntryBatch> batches) {
         return batches.stream().mapToLong(batch -> batch.records().size()).sum();
     }
 
-    static History generate(RandomGenerator random, int commands, CommandGenerator generator) {
+    static History generate(RandomGenerator random, int commands, CommandGenerator generator, Application leader) {
         List<LogRecord> records = new ArrayList<>();
         List<LogRecord> inSession = new ArrayList<>();
         for (int i = 0; i < commands; i++) {
             Bytes payload = generator.next(random);
+            try {
+                leader.validate(payload, leader.version());
+            } catch (IllegalArgumentException neverLogged) {
+                continue;
+            }
             if (random.nextInt(10) < 3) {
                 records.add(LogRecord.sessionless(EntryKind.USER, payload));
             } else {

@@ -13,7 +13,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
@@ -40,6 +42,16 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
     @Override
     public int oldestVersion() {
         return application.oldestVersion();
+    }
+
+    @Override
+    public void validate(Bytes command, int applyVersion) {
+        application.validate(command, applyVersion);
+    }
+
+    @Override
+    public OptionalInt trimsSinceVersion() {
+        return application.trimsSinceVersion();
     }
 
     @Override
@@ -124,6 +136,12 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
             } finally {
                 opened.close();
             }
+        }
+
+        @Override
+        public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, ApplyContext context)
+                throws Exception {
+            return state.trim(entry, keeps, from, context);
         }
 
         @Override

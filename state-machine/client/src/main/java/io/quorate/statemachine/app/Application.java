@@ -3,6 +3,9 @@ package io.quorate.statemachine.app;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /**
  * The user's side of a shard. The same instance serves one replica of one shard.
@@ -58,6 +61,40 @@ public interface Application {
      */
     default boolean freesSpace(Bytes command) {
         return false;
+    }
+
+    /**
+     * Checks a client's command on the leader, before it is logged. A rejected command takes no LSN, and its append ends with the reason
+     * {@link io.quorate.wal.log.RejectReason#INVALID}. Network threads call this concurrently, so it must be quick and must not block.
+     *
+     * <p>It is not called in replay, on a standby or for a timer, and another build may have logged a command that this one rejects.
+     * {@link #apply} must therefore still refuse a bad command.
+     *
+     * @param applyVersion the version that is in force on the leader
+     * @throws IllegalArgumentException rejects the command; its message goes to the client. Any other exception is logged, and rejects it too
+     */
+    default void validate(Bytes command, int applyVersion) {}
+
+    /**
+     * Returns the first apply version that has {@link #trim}, or empty if the halves of a split keep all data. A build that adds it to a
+     * running application raises {@link #version}, and returns that number from then on.
+     */
+    default OptionalInt trimsSinceVersion() {
+        return OptionalInt.empty();
+    }
+
+    /**
+     * Drops data and timers that belong to other shards, after a split or on {@code quorate shards trim}. Each call applies an entry of the
+     * log, under the contract of {@link #apply}. Writes wait for it, so a large state drops a part in each call. A trim may begin again at
+     * any time, and with other keys. An own state implements {@code OwnState.trim} instead.
+     *
+     * @param entry gives the LSN, the time and randomness; its payload is not a command
+     * @param keeps tells whether a key, as clients give it to the route, stays in this shard
+     * @param from what the previous call returned; no bytes in the first call
+     * @return where the next call continues, or empty at the end
+     */
+    default Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
+        throw new UnsupportedOperationException("trimsSinceVersion is implemented, but trim is not");
     }
 
     /**

@@ -6,6 +6,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * One replica's state. After any restart, Quorate opens the last save and applies the later entries again, so the running state need not
@@ -50,6 +51,18 @@ public interface OwnState {
      * called before any other method with the version of the save, and again whenever the log raises the version.
      */
     default void useVersion(int applyVersion) throws Exception {}
+
+    /**
+     * Drops data and timers that belong to other shards, as {@link io.quorate.statemachine.app.Application#trim} describes. It is called only
+     * if the application implements {@link io.quorate.statemachine.app.Application#trimsSinceVersion}.
+     *
+     * @return where the next call continues, or empty at the end
+     * @throws Exception halts this replica, as in {@link #apply}
+     */
+    default Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, ApplyContext context)
+            throws Exception {
+        throw new UnsupportedOperationException("trimsSinceVersion is implemented, but OwnState.trim is not");
+    }
 
     /** Releases connections and memory. It need not write anything. */
     default void close() throws Exception {}

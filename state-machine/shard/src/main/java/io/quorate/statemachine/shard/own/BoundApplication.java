@@ -6,6 +6,9 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /** Presents an open {@link OwnStateStore} to the state machine as an ordinary application. */
 record BoundApplication(Application application, OwnStateStore store) implements Application {
@@ -22,6 +25,21 @@ record BoundApplication(Application application, OwnStateStore store) implements
     @Override
     public int oldestVersion() {
         return application.oldestVersion();
+    }
+
+    @Override
+    public void validate(Bytes command, int applyVersion) {
+        application.validate(command, applyVersion);
+    }
+
+    @Override
+    public OptionalInt trimsSinceVersion() {
+        return application.trimsSinceVersion();
+    }
+
+    @Override
+    public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
+        return store.trim(entry, keeps, from, transaction);
     }
 
     @Override

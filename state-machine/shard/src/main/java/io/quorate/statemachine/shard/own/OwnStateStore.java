@@ -45,6 +45,7 @@ import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -142,6 +143,10 @@ public final class OwnStateStore implements StateStore, ExternalState {
 
     ApplyResult apply(LogEntry entry, ApplyContext context) {
         return call(() -> instance.state().apply(entry, context));
+    }
+
+    Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, ApplyContext context) {
+        return call(() -> instance.state().trim(entry, keeps, from, context));
     }
 
     @Override

@@ -8,7 +8,10 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Records each entry with its outcome. An entry at which the application throws counts as refused, so that later ones are read too. */
 record RecordingApplication(Application application, SalvageLines lines, Set<Lsn> failed, boolean ownState)
@@ -26,6 +29,34 @@ record RecordingApplication(Application application, SalvageLines lines, Set<Lsn
     @Override
     public int oldestVersion() {
         return application.oldestVersion();
+    }
+
+    @Override
+    public void validate(Bytes command, int applyVersion) {
+        application.validate(command, applyVersion);
+    }
+
+    @Override
+    public OptionalInt trimsSinceVersion() {
+        return application.trimsSinceVersion();
+    }
+
+    @Override
+    public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
+        if (failed.contains(entry.lsn())) {
+            return Optional.empty();
+        }
+        try {
+            return application.trim(entry, keeps, from, transaction);
+        } catch (StateStoreException e) {
+            throw e;
+        } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+            if (ownState) {
+                failed.add(entry.lsn());
+                throw e;
+            }
+            return Optional.empty(); // What it has deleted so far belongs to other shards.
+        }
     }
 
     @Override
