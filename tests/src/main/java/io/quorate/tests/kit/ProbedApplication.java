@@ -56,7 +56,7 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
 
     @Override
     public OwnState open(ShardId shard, Path directory) throws Exception {
-        return new Probed(shard, OwnStores.openState(application, shard, directory));
+        return new Probed(shard, directory);
     }
 
     private List<Optional<Bytes>> observe(OwnState state) throws Exception {
@@ -84,11 +84,31 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
 
     private final class Probed implements OwnState {
         private final ShardId shard;
-        private final OwnState state;
+        private final Path directory;
 
-        Probed(ShardId shard, OwnState state) {
+        /** Opened by the first {@link #useVersion}, because reading a save needs the version. */
+        private OwnState state;
+
+        private int version;
+
+        Probed(ShardId shard, Path directory) {
             this.shard = shard;
-            this.state = state;
+            this.directory = directory;
+        }
+
+        @Override
+        public void useVersion(int applyVersion) throws Exception {
+            if (state == null) {
+                state = OwnStores.openState(application, shard, directory, applyVersion);
+            } else {
+                state.useVersion(applyVersion);
+            }
+            version = applyVersion;
+        }
+
+        @Override
+        public Optional<View> view() throws Exception {
+            return state.view();
         }
 
         @Override
@@ -127,7 +147,7 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
         private List<Optional<Bytes>> reopen(Saver saver, Path saved) throws Exception {
             saver.finish();
             new ImmutableFiles(application::isImmutable).list(saved);
-            OwnState opened = OwnStores.openState(application, shard, saved);
+            OwnState opened = OwnStores.openState(application, shard, saved, version);
             if (opened == state) {
                 throw new IllegalStateException("open returned the same object twice");
             }
@@ -166,7 +186,9 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
 
         @Override
         public void close() throws Exception {
-            state.close();
+            if (state != null) {
+                state.close();
+            }
         }
     }
 }

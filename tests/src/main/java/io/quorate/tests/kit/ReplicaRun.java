@@ -69,8 +69,8 @@ final class ReplicaRun implements AutoCloseable {
 
     /** As a process does when it starts: a new application over the last checkpoint. */
     private void open(Application given) {
-        store = saving(
-                () -> OwnStores.of(stores, given, new ShardId("check")).open(directory.resolve("live"), checkpoint));
+        store = saving(() -> OwnStores.of(stores, given, new ShardId("check"), given.version())
+                .open(directory.resolve("live"), checkpoint));
         application = new GuardedApplication(OwnStores.bind(given, store));
         replica = new ReplicaStateMachine(
                 store,

@@ -144,7 +144,7 @@ class OwnStateStoreTest {
         final ReplicaStateMachine machine;
 
         Run(Optional<Path> checkpoint, boolean standby) {
-            store = (OwnStateStore) OwnStores.of(new MemoryStateStores(), application, SHARD)
+            store = (OwnStateStore) OwnStores.of(new MemoryStateStores(), application, SHARD, 1)
                     .open(directory.resolve("live"), checkpoint);
             machine = machineOf(store, OwnStores.bind(application, store), standby);
         }

@@ -23,7 +23,7 @@ class MemoryMapTest {
     @Test
     void theLastPutIsReadAfterASave(@TempDir Path directory) throws Exception {
         Bytes key = Bytes.utf8("key");
-        OwnState state = OwnStores.openState(new MemoryMap(), new ShardId("s"), directory);
+        OwnState state = OwnStores.openState(new MemoryMap(), new ShardId("s"), directory, 1);
         for (String value : List.of("first", "two", "end")) {
             state.apply(
                     new LogEntry(
@@ -36,7 +36,7 @@ class MemoryMapTest {
                     null);
         }
         state.save(directory).finish();
-        Bytes answer = OwnStores.openState(new MemoryMap(), new ShardId("s"), directory)
+        Bytes answer = OwnStores.openState(new MemoryMap(), new ShardId("s"), directory, 1)
                 .query(KvQuery.get(key).encode());
         assertThat(((KvResult.Found) KvResult.decode(answer)).entry().map(KvEntry::value))
                 .contains(Bytes.utf8("end"));

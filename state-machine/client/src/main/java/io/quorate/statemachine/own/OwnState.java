@@ -12,7 +12,8 @@ import java.util.function.Predicate;
  * One replica's state. After any restart, Quorate opens the last save and applies the later entries again, so the running state need not
  * survive a crash.
  *
- * <p>Queries may run beside each other. Every other method runs alone, so the state needs no lock, and a slow call delays writes.
+ * <p>Queries may run beside each other. Every other method runs alone, so the state needs no lock, and a slow call delays writes. A
+ * {@link #view} lets queries and digests run beside writes.
  */
 public interface OwnState {
     /**
@@ -40,15 +41,22 @@ public interface OwnState {
 
     /**
      * Returns a value that is equal for equal states, however they were saved and opened. Without one, {@code quorate verify} reports that
-     * it cannot compare the replicas. Writes wait for it, so a large state should maintain it in {@link #apply}.
+     * it cannot compare the replicas. Writes wait for it, so a large state should offer a {@link #view}, or maintain it in
+     * {@link #apply}.
      */
     default Optional<Bytes> digest() throws Exception {
         return Optional.empty();
     }
 
     /**
-     * Tells the state which apply version is in force, so that it can save and hash itself as the other builds of that version do. It is
-     * called before any other method with the version of the save, and again whenever the log raises the version.
+     * Tells the state which apply version is in force. Save and hash the state as the older builds of that version do, so that they can
+     * open and compare it during a rolling deploy.
+     *
+     * <p>The first call precedes every other method, including {@link MemoryState#readFrom}. It gives the version under which the save was
+     * written, or the first version of a new shard. Each later call comes between two entries, where the log raises the version, and may
+     * convert the state as deterministically as {@link #apply}. The version is always one that this build supports.
+     *
+     * @throws Exception halts this replica
      */
     default void useVersion(int applyVersion) throws Exception {}
 
@@ -64,8 +72,31 @@ public interface OwnState {
         throw new UnsupportedOperationException("trimsSinceVersion is implemented, but OwnState.trim is not");
     }
 
+    /**
+     * Returns a view of the current state that later entries do not change. Queries and digests then run on it, and writes do not wait for
+     * them. It is called at most once between two batches, so it should be as cheap as a storage engine's snapshot.
+     */
+    default Optional<View> view() throws Exception {
+        return Optional.empty();
+    }
+
     /** Releases connections and memory. It need not write anything. */
     default void close() throws Exception {}
+
+    /**
+     * The state as it was at one LSN. Its methods run on any thread, beside each other and beside those of the state. Several views may be
+     * open at once, and all are closed before their state is.
+     */
+    interface View {
+        /** Returns what {@link OwnState#query} would have returned when the view was opened. */
+        Bytes query(Bytes query) throws Exception;
+
+        /** Returns what {@link OwnState#digest} would have returned when the view was opened. */
+        Optional<Bytes> digest() throws Exception;
+
+        /** Releases the view. It is called once, after the last query or digest has returned, and should be quick. */
+        default void close() throws Exception {}
+    }
 
     /** The part of a save that runs while entries are applied again. */
     @FunctionalInterface

@@ -11,6 +11,9 @@ public interface ExternalState {
     /** Runs a change of both parts while nothing reads either. If it fails, the application's state is never used again. */
     <T> T change(Supplier<T> change);
 
+    /** Tells the application's state the apply version, unless it knows it already. It is called within a change. */
+    void useVersion(int applyVersion);
+
     /** Replaces the application's state with the files of a complete copy, and deletes their rows. It is called within a change. */
     void adoptCopy();
 }

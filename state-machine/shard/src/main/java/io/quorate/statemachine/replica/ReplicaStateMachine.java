@@ -324,6 +324,9 @@ public final class ReplicaStateMachine {
         keys.placed(entry);
         if (entry.kind() != EntryKind.USER) {
             StoredArchiveMark.update(entry, system, store, batch);
+            if (store instanceof ExternalState external) {
+                external.useVersion(versions().applyVersion());
+            }
         }
         Optional<SlotNeed> need = system.slots().need();
         if (need.isEmpty()) {

@@ -89,6 +89,11 @@ public final class StateCopy {
                 .isPresent();
     }
 
+    /** Returns the versions of a state, or empty if it has applied nothing. */
+    public static Optional<LogVersions> versionsOf(StateView system) {
+        return system.get(StoredVersions.KEY).map(LogVersions::decode);
+    }
+
     /** Returns the rows of a state that comes from no log. */
     public static StateBatch firstRows(LogVersions versions) {
         StateBatch rows = new StateBatch();

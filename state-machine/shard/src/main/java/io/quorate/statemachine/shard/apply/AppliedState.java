@@ -101,8 +101,7 @@ public final class AppliedState {
             SlotJournal journal) {
         this.descriptor = descriptor;
         this.application = application;
-        this.stores =
-                stores instanceof WitnessStore.Factory ? stores : OwnStores.of(stores, application, descriptor.shard());
+        this.stores = stores instanceof WitnessStore.Factory ? stores : OwnStores.of(stores, application, descriptor);
         this.live = live;
         this.verdicts = verdicts;
         this.journal = journal;

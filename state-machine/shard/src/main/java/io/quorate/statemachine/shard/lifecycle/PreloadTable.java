@@ -42,8 +42,8 @@ public final class PreloadTable {
         end(group);
         try {
             Application application = config.applications().apply(descriptor.application());
-            StateStore store = OwnStores.of(config.stores(), application, descriptor.shard())
-                    .openToLoad(directory.live(group));
+            StateStore store =
+                    OwnStores.of(config.stores(), application, descriptor).openToLoad(directory.live(group));
             open.put(group, new Preload(descriptor, OwnStores.bind(application, store), store));
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);

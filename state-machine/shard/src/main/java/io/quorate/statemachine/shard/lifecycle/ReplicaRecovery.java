@@ -452,6 +452,6 @@ public final class ReplicaRecovery {
 
     private StateStoreFactory storesOf(ShardDescriptor shard) {
         return OwnStores.of(
-                host.settings().stores(), host.settings().applications().apply(shard.application()), shard.shard());
+                host.settings().stores(), host.settings().applications().apply(shard.application()), shard);
     }
 }

@@ -235,7 +235,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public void checkEngine(ShardDescriptor shard) {
         engines.check(shard);
         if (settings.applications().apply(shard.application()) instanceof StatefulApplication stateful) {
-            new OwnStores(settings.stores(), stateful, shard.shard()).checkpointInterval();
+            new OwnStores(settings.stores(), stateful, shard.shard(), shard.applyVersion()).checkpointInterval();
         }
     }
 

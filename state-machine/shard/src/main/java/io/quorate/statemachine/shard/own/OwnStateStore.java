@@ -24,8 +24,11 @@ import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.UnsupportedVersionException;
+import io.quorate.wal.log.VersionRange;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,6 +70,7 @@ public final class OwnStateStore implements StateStore, ExternalState {
     private final StateStore rows;
     private final StatefulApplication application;
     private final ShardId shard;
+    private final int firstVersion;
     private final Path live;
     private final ImmutableFiles immutable;
     private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
@@ -78,6 +82,8 @@ public final class OwnStateStore implements StateStore, ExternalState {
 
     /** The fields from here on are guarded by the lock. */
     private Instance instance;
+
+    private int applyVersion;
 
     private Optional<String> unusable = Optional.empty();
     private Optional<Bytes> digest = Optional.empty();
@@ -91,29 +97,44 @@ public final class OwnStateStore implements StateStore, ExternalState {
         void fill(Path directory) throws IOException;
     }
 
-    OwnStateStore(
-            StateStore rows,
-            StatefulApplication application,
-            ShardId shard,
-            Path live,
-            Optional<FileCheckpoint> saved) {
+    OwnStateStore(StateStore rows, OwnStores stores, Path live, Optional<FileCheckpoint> saved) {
         this.rows = rows;
-        this.application = application;
-        this.shard = shard;
+        this.application = stores.application();
+        this.shard = stores.shard();
+        this.firstVersion = stores.firstVersion();
         this.live = live.toAbsolutePath();
         this.immutable = new ImmutableFiles(application::isImmutable);
-        this.instance = open(directory -> {
-            if (saved.isPresent()) {
-                saved.get().restore(directory, immutable);
-            }
-        });
+        int version = storedVersion().orElse(firstVersion);
+        if (saved.isPresent() && !isPartial()) {
+            open(version, directory -> saved.get().restore(directory, immutable));
+        } else { // An empty state has no format. Whether the replica may apply entries is checked elsewhere.
+            open(Math.max(application.oldestVersion(), Math.min(application.version(), version)), directory -> {});
+        }
     }
 
-    private Instance open(Filler filler) {
+    private Optional<Integer> storedVersion() {
+        return StateCopy.versionsOf(rows.view(Keyspace.SYSTEM)).map(LogVersions::applyVersion);
+    }
+
+    /** In the middle of a copy, the rows may have another version than the saved files, which the copy replaces anyway. */
+    private boolean isPartial() {
+        try (StateSnapshot snapshot = rows.snapshot()) {
+            return StateCopy.isPartial(snapshot);
+        }
+    }
+
+    private void open(int version, Filler filler) {
+        if (version < application.oldestVersion() || version > application.version()) {
+            throw new UnsupportedVersionException(
+                    "the save is of apply version " + version + ", but this replica supports apply versions "
+                            + new VersionRange(application.oldestVersion(), application.version())
+                            + "; start it with a build that has this version");
+        }
         Path directory = scratch("own-");
         try {
             filler.fill(Files.createDirectories(directory));
-            return new Instance(OwnStores.openState(application, shard, directory), directory);
+            instance = new Instance(OwnStores.openState(application, shard, directory, version), directory);
+            applyVersion = version;
         } catch (Exception | Error e) {
             delete(directory);
             throw failed("open", e);
@@ -150,6 +171,18 @@ public final class OwnStateStore implements StateStore, ExternalState {
     }
 
     @Override
+    public void useVersion(int version) {
+        if (version != applyVersion) {
+            try {
+                instance.state().useVersion(version);
+            } catch (Exception e) {
+                throw failed("use apply version " + version + " for", e);
+            }
+            applyVersion = version;
+        }
+    }
+
+    @Override
     public void adoptCopy() {
         FileList files =
                 FileList.decode(rows.view(Keyspace.SYSTEM).get(FILES_KEY).orElseThrow());
@@ -160,9 +193,9 @@ public final class OwnStateStore implements StateStore, ExternalState {
             used.delete(Keyspace.USER, key);
             return content.get(key);
         };
-        Instance copied = open(directory -> FileRows.assemble(files, take, directory));
-        replaced.add(instance);
-        instance = copied;
+        Instance old = instance;
+        open(storedVersion().orElse(firstVersion), directory -> FileRows.assemble(files, take, directory));
+        replaced.add(old);
         rows.write(used, rows.position());
     }
 

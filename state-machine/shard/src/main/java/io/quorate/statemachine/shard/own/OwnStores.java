@@ -11,6 +11,7 @@ import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.log.CorruptFormatException;
@@ -25,14 +26,26 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Opens a store of the kind that a shard's application needs. */
-public record OwnStores(StateStoreFactory plain, StatefulApplication application, ShardId shard)
+/**
+ * Opens a store of the kind that a shard's application needs.
+ *
+ * @param firstVersion the apply version with which the shard's log begins
+ */
+public record OwnStores(StateStoreFactory plain, StatefulApplication application, ShardId shard, int firstVersion)
         implements StateStoreFactory {
     private static final int BATCH_BYTES = 4 << 20;
 
     /** Returns the plain factory for an application that keeps keys and values. */
-    public static StateStoreFactory of(StateStoreFactory plain, Application application, ShardId shard) {
-        return application instanceof StatefulApplication stateful ? new OwnStores(plain, stateful, shard) : plain;
+    public static StateStoreFactory of(StateStoreFactory plain, Application application, ShardDescriptor shard) {
+        return of(plain, application, shard.shard(), shard.applyVersion());
+    }
+
+    /** The same, for a log that begins with the given apply version. */
+    public static StateStoreFactory of(
+            StateStoreFactory plain, Application application, ShardId shard, int firstVersion) {
+        return application instanceof StatefulApplication stateful
+                ? new OwnStores(plain, stateful, shard, firstVersion)
+                : plain;
     }
 
     /** Returns the application that applies entries to this store. */
@@ -45,7 +58,7 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
         Optional<FileCheckpoint> saved = checkpoint.map(OwnStores::verified);
         StateStore rows = load(live, saved);
         try {
-            return new OwnStateStore(rows, application, shard, live, saved);
+            return new OwnStateStore(rows, this, live, saved);
         } catch (RuntimeException e) {
             rows.close();
             throw e;
@@ -62,21 +75,25 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
         return interval;
     }
 
-    /** Opens a state in a directory with a save or with nothing, and fills one that is kept in memory. */
-    public static OwnState openState(StatefulApplication application, ShardId shard, Path directory) throws Exception {
+    /** Opens a state in a directory with a save or with nothing, tells it the apply version, and fills one that is kept in memory. */
+    public static OwnState openState(StatefulApplication application, ShardId shard, Path directory, int applyVersion)
+            throws Exception {
         boolean saved;
         try (Stream<Path> files = Files.list(directory)) {
             saved = files.findAny().isPresent();
         }
         OwnState state = Objects.requireNonNull(application.open(shard, directory), "open returned null");
-        if (saved && state instanceof MemoryState memory) {
-            try (DataInputStream in = new DataInputStream(new BufferedInputStream(
-                    new FileInputStream(directory.resolve(MemoryState.FILE).toFile()), 1 << 16))) {
-                memory.readFrom(in);
-            } catch (Exception e) {
-                state.close();
-                throw e;
+        try {
+            state.useVersion(applyVersion);
+            if (saved && state instanceof MemoryState memory) {
+                try (DataInputStream in = new DataInputStream(new BufferedInputStream(
+                        new FileInputStream(directory.resolve(MemoryState.FILE).toFile()), 1 << 16))) {
+                    memory.readFrom(in);
+                }
             }
+        } catch (Exception | Error e) {
+            state.close();
+            throw e;
         }
         return state;
     }

@@ -241,7 +241,7 @@ public final class ReplicaCopy {
     private void replay(ClosedGroup.Ordered log, Path state, Path live, SalvageLines lines) throws IOException {
         ShardDescriptor shard = parts.shard();
         Application application = known.orElseThrow();
-        try (StateStore store = OwnStores.of(stores, application, shard.shard()).open(live, checkpoint)) {
+        try (StateStore store = OwnStores.of(stores, application, shard).open(live, checkpoint)) {
             ReplicaStateMachine machine = new ReplicaStateMachine(
                     store,
                     new RecordingApplication(
