@@ -69,6 +69,9 @@ http: 127.0.0.1:7101
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.7 times as much.
 # memory: 224MiB
 
+# RocksDB's files bypass the page cache, unless the file system refuses that. With false, they never do.
+# directIo: true
+
 # Appends are refused while less than this is free where the data directory lies, and the node is not ready.
 # diskReserve: 64MiB
 

@@ -106,6 +106,7 @@ public final class ConfigFile {
         Duration sendDelay = root.optional("sendDelay", DurationText.within(Duration.ZERO, preset.mostSendDelay()))
                 .orElse(preset.sendDelay());
         boolean frames = root.flag("frames", true);
+        boolean directIo = root.flag("directIo", true);
         MembershipPreset membership =
                 root.optional("membership", ConfigFile::membership).orElse(MembershipPreset.LAN);
         MetricsLevel metrics = root.optional("metrics", ConfigFile::metrics).orElse(MetricsLevel.FULL);
@@ -142,6 +143,7 @@ public final class ConfigFile {
                 drain,
                 sendDelay,
                 frames,
+                directIo,
                 membership,
                 seeds,
                 bootstrap));

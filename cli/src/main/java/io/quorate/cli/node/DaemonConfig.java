@@ -41,6 +41,7 @@ import java.util.Optional;
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param frames as {@link io.quorate.statemachine.raft.RatisSettings#frames}
+ * @param directIo as {@link io.quorate.statemachine.node.NodeBuilder#directIo}
  * @param membership timings of the membership protocol
  * @param seeds where it looks for the nodes of its cluster, besides their last known addresses
  * @param bootstrap the initial peers and shards, if the cluster forms itself
@@ -69,6 +70,7 @@ public record DaemonConfig(
         Duration drain,
         Duration sendDelay,
         boolean frames,
+        boolean directIo,
         MembershipPreset membership,
         List<String> seeds,
         Optional<BootstrapPlan> bootstrap) {

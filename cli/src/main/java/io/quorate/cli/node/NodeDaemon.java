@@ -80,6 +80,7 @@ public final class NodeDaemon implements AutoCloseable {
                 .listen(config.listen().toString())
                 .applications(applications)
                 .memory(config.preset().memory(config.memoryBytes()))
+                .directIo(config.directIo())
                 .raft(config.preset()
                         .raft(config.limits())
                         .withSendDelay(config.sendDelay())

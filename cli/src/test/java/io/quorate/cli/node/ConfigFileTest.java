@@ -84,6 +84,7 @@ class ConfigFileTest {
                 drain: 250ms
                 sendDelay: 0ms
                 frames: false
+                directIo: false
                 membership: wan
                 metrics: lean
                 promoteStandbysAfter: 90s
@@ -110,6 +111,7 @@ class ConfigFileTest {
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
         assertThat(config.sendDelay()).isZero();
         assertThat(config.frames()).isFalse();
+        assertThat(config.directIo()).isFalse();
         assertThat(config.membership()).isEqualTo(MembershipPreset.WAN);
         assertThat(config.metrics()).isEqualTo(MetricsLevel.LEAN);
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));

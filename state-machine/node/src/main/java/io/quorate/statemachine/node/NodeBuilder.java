@@ -44,6 +44,7 @@ public final class NodeBuilder {
     private Optional<AccessPolicy> access = Optional.empty();
     private List<String> seeds = List.of();
     private RocksDbMemory memory = RocksDbMemory.lan();
+    private boolean directIo = true;
     private Optional<StateStoreFactory> stores = Optional.empty();
     private RatisSettings raft = RatisSettings.lan();
     private Duration checkpointInterval = NodeConfig.DEFAULT_CHECKPOINT_INTERVAL;
@@ -141,6 +142,15 @@ public final class NodeBuilder {
         return this;
     }
 
+    /**
+     * With false, RocksDB's files go through the page cache. By default they bypass it, unless the file system refuses that. It has no effect
+     * with {@link #stores}.
+     */
+    public NodeBuilder directIo(boolean enabled) {
+        this.directIo = enabled;
+        return this;
+    }
+
     /** Uses the caller's storage engine, which the caller closes after the node. By default the node opens and closes RocksDB. */
     public NodeBuilder stores(StateStoreFactory factory) {
         this.stores = Optional.of(factory);
@@ -235,7 +245,7 @@ public final class NodeBuilder {
         if (stores.isPresent()) {
             return start(stores.get(), () -> {});
         }
-        RocksDbStateStoreFactory rocksDb = new RocksDbStateStoreFactory(memory);
+        RocksDbStateStoreFactory rocksDb = new RocksDbStateStoreFactory(memory, directIo);
         try {
             return start(rocksDb, rocksDb::close);
         } catch (IOException | RuntimeException e) {

@@ -27,23 +27,23 @@ final class CheckpointReader {
      *
      * @throws StateStoreException if anything is missing, damaged or of an unknown version; names the file
      */
-    static CheckpointReader verify(Path directory) {
-        return verify(directory, bytes -> {});
+    static CheckpointReader verify(Path directory, DirectIo io) {
+        return verify(directory, io, bytes -> {});
     }
 
-    static CheckpointReader verify(Path directory, LongConsumer bytesRead) {
+    static CheckpointReader verify(Path directory, DirectIo io, LongConsumer bytesRead) {
         CheckpointManifest manifest = readManifest(directory);
         for (FileEntry file : manifest.files()) {
-            verify(directory.resolve(file.name()), file, true);
+            verify(directory.resolve(file.name()), file, true, io);
             bytesRead.accept(file.sizeBytes());
         }
         return new CheckpointReader(directory, manifest);
     }
 
-    /** As {@link #verify(Path)}, but checks only the sizes of large tables and blob files. RocksDB checks each block or value that it reads. */
-    static CheckpointReader skim(Path directory) {
+    /** As {@link #verify(Path, DirectIo)}, but checks only the sizes of large tables and blob files. RocksDB checks each block or value that it reads. */
+    static CheckpointReader skim(Path directory, DirectIo io) {
         CheckpointManifest manifest = readManifest(directory);
-        manifest.files().forEach(file -> verify(directory.resolve(file.name()), file, !isSkimmed(file)));
+        manifest.files().forEach(file -> verify(directory.resolve(file.name()), file, !isSkimmed(file), io));
         return new CheckpointReader(directory, manifest);
     }
 
@@ -69,7 +69,7 @@ final class CheckpointReader {
         }
     }
 
-    private static void verify(Path path, FileEntry expected, boolean readsContent) {
+    private static void verify(Path path, FileEntry expected, boolean readsContent, DirectIo io) {
         try {
             if (!Files.isRegularFile(path)) {
                 throw StoreErrors.damaged(path, "is missing");
@@ -81,7 +81,7 @@ final class CheckpointReader {
             if (!readsContent) {
                 return;
             }
-            int crc = DirectIo.crc32c(path);
+            int crc = io.crc32c(path);
             if (crc != expected.crc32c()) {
                 throw StoreErrors.damaged(
                         path, String.format("has checksum %08x, written was %08x", crc, expected.crc32c()));

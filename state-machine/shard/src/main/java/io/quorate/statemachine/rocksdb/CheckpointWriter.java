@@ -102,7 +102,8 @@ final class CheckpointWriter {
             FileEntry file = known.get(name);
             if (file == null) {
                 Integer written = contents.tableChecksums().get(name);
-                file = new FileEntry(name, Files.size(path), written == null ? DirectIo.crc32c(path) : written);
+                file = new FileEntry(
+                        name, Files.size(path), written == null ? shared.io().crc32c(path) : written);
             }
             if (!synced.contains(name)) {
                 DurableFiles.syncFile(path);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.SeekableByteChannel;
-import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -28,7 +27,25 @@ final class DirectIo {
 
     private static final OpenOption DIRECT = direct();
 
-    private DirectIo() {}
+    /** The alignment that RocksDB assumes where the device does not name one. */
+    private static final int PROBE_BYTES = 4096;
+
+    static final DirectIo WHERE_POSSIBLE = new DirectIo((file, mode) -> FileChannel.open(file, mode, DIRECT));
+
+    static final DirectIo OFF = new DirectIo((file, mode) -> {
+        throw new UnsupportedOperationException("direct I/O is switched off");
+    });
+
+    /** Opens a file for direct I/O. */
+    interface Opener {
+        SeekableByteChannel open(Path file, OpenOption mode) throws IOException;
+    }
+
+    private final Opener opener;
+
+    DirectIo(Opener opener) {
+        this.opener = opener;
+    }
 
     /** By name: newer compilers warn of a class that is no part of Java SE, and cannot be told not to. */
     private static OpenOption direct() {
@@ -41,33 +58,42 @@ final class DirectIo {
         }
     }
 
-    /** @param file that exists and can be read */
-    static boolean isSupported(Path file) throws IOException {
-        try (FileChannel channel = openDirect(file)) {
-            return channel.isOpen();
-        } catch (UnsupportedOperationException | FileSystemException e) {
-            FileChannel.open(file, StandardOpenOption.READ).close(); // fails where it is something else that ails it
-            return false;
+    /** Writes and reads one block, because some file systems open a file for direct I/O and refuse only its use. */
+    boolean worksIn(Path directory) throws IOException {
+        // The marker cannot be the probe: closing it would release the directory's lock.
+        Path probe = Files.createTempFile(directory, "probe", null);
+        try (SeekableByteChannel out = opener.open(probe, StandardOpenOption.WRITE);
+                SeekableByteChannel in = opener.open(probe, StandardOpenOption.READ)) {
+            ByteBuffer block = ByteBuffer.allocateDirect(2 * PROBE_BYTES - 1).alignedSlice(PROBE_BYTES);
+            return out.write(block) == PROBE_BYTES && in.read(block.clear()) == PROBE_BYTES;
+        } catch (UnsupportedOperationException | IOException refused) {
+            return false; // Any other fault of the disk shows again when the store uses the page cache.
+        } finally {
+            Files.delete(probe);
         }
     }
 
-    private static FileChannel openDirect(Path file) throws IOException {
-        return FileChannel.open(file, StandardOpenOption.READ, DIRECT);
+    /** CRC32C of a whole file that nobody changes. */
+    int crc32c(Path file) throws IOException {
+        // Finding the block size reads the table of mounts, which costs more than reading a small file.
+        return crc32c(file, this != OFF && Files.size(file) > STEP_BYTES ? blockOf(file) : 0);
     }
 
-    /** CRC32C of a whole file that nobody changes. */
-    static int crc32c(Path file) throws IOException {
-        // Finding the block size reads the table of mounts, which costs more than reading a small file.
-        boolean direct = Files.size(file) > STEP_BYTES && isSupported(file);
-        return crc32c(file, direct ? Files.getFileStore(file).getBlockSize() : 0);
+    /** Returns 0 if the block size is unknown, as in a container whose table of mounts lacks the file system. */
+    private static long blockOf(Path file) {
+        try {
+            return Files.getFileStore(file).getBlockSize();
+        } catch (UnsupportedOperationException | IOException unknown) {
+            return 0;
+        }
     }
 
     /** @param block that direct reads are to be aligned to; where it is none, the page cache is used */
-    static int crc32c(Path file, long block) throws IOException {
+    int crc32c(Path file, long block) throws IOException {
         CRC32C crc = new CRC32C();
         long read = 0;
-        if (Long.bitCount(block) == 1 && block > 0 && block <= STEP_BYTES) {
-            try (FileChannel channel = openDirect(file)) {
+        if (Long.bitCount(block) == 1 && block > 0 && block <= STEP_BYTES && readsDirectly(file, (int) block)) {
+            try (SeekableByteChannel channel = opener.open(file, StandardOpenOption.READ)) {
                 read = update(crc, channel, (int) block);
             }
         }
@@ -77,6 +103,15 @@ final class DirectIo {
             }
         }
         return (int) crc.getValue();
+    }
+
+    /** A refusal shows at the first block. An error at a later one is the disk's, and the page cache must not hide it. */
+    private boolean readsDirectly(Path file, int block) {
+        try (SeekableByteChannel channel = opener.open(file, StandardOpenOption.READ)) {
+            return channel.read(ByteBuffer.allocateDirect(2 * block - 1).alignedSlice(block)) > 0;
+        } catch (UnsupportedOperationException | IOException refused) {
+            return false;
+        }
     }
 
     /** Reads up to the end, or up to a place between two blocks, where no direct read may begin; returns where it stopped. */

@@ -24,7 +24,7 @@ final class NativeLibrary {
     /**
      * Loads it once; a second call does nothing.
      *
-     * @throws StateStoreException if it cannot be unpacked or loaded
+     * @throws StateStoreException if it cannot be unpacked or loaded, or its version is not supported
      */
     static synchronized void load() {
         try {
@@ -39,6 +39,7 @@ final class NativeLibrary {
                             + " name a directory with 16 MB of room that allows execution",
                     e);
         }
+        RocksDbVersions.check();
     }
 
     private static void unpackAndRemove() throws IOException {

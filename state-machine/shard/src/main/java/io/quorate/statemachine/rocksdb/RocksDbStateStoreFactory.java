@@ -36,7 +36,12 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
 
     /** @param memory that all stores of this factory share */
     public RocksDbStateStoreFactory(RocksDbMemory memory) {
-        this.shared = new SharedMemory(memory);
+        this(memory, true);
+    }
+
+    /** @param directIo false to read and write all files through the page cache, as happens anyway where a file system refuses direct I/O */
+    public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo) {
+        this.shared = new SharedMemory(memory, directIo ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF);
     }
 
     /**
@@ -47,20 +52,24 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      */
     @Override
     public StateStore open(Path live, Optional<Path> checkpoint) {
-        return open(live, checkpoint.map(CheckpointReader::verify), false);
+        return open(live, checkpoint.map(this::verified), false);
     }
 
     @Override
     public StateStore resume(Path live, Optional<Path> checkpoint, Consumer<StateStoreException> onDamage) {
-        Optional<CheckpointReader> skimmed = checkpoint.map(CheckpointReader::skim);
+        Optional<CheckpointReader> skimmed = checkpoint.map(path -> CheckpointReader.skim(path, shared.io()));
         try {
             RocksDbStateStore store = open(live, skimmed, false);
             store.reportDamageTo(onDamage);
             return store;
         } catch (StateStoreException e) {
-            checkpoint.ifPresent(CheckpointReader::verify); // If damage is the cause, this names the checkpoint's file.
+            checkpoint.ifPresent(this::verified); // If damage is the cause, this names the checkpoint's file.
             throw e;
         }
+    }
+
+    private CheckpointReader verified(Path checkpoint) {
+        return CheckpointReader.verify(checkpoint, shared.io());
     }
 
     @Override
@@ -190,7 +199,7 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      * @throws StateStoreException if anything is missing, damaged or of an unknown version; names the file
      */
     public static Position verify(Path checkpoint) {
-        return CheckpointReader.verify(checkpoint).manifest().position();
+        return CheckpointReader.verify(checkpoint, DirectIo.OFF).manifest().position();
     }
 
     /** Native bytes in use: cached blocks, and memtables. */
@@ -209,6 +218,6 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
 
     @Override
     public void verify(Path checkpoint, LongConsumer bytesRead) {
-        CheckpointReader.verify(checkpoint, bytesRead);
+        CheckpointReader.verify(checkpoint, shared.io(), bytesRead);
     }
 }

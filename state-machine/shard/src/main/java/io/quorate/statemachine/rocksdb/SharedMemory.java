@@ -8,6 +8,7 @@ import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
 import org.rocksdb.Filter;
@@ -59,6 +60,9 @@ final class SharedMemory implements AutoCloseable {
     /** Checksums of whole tables, made while they are written, so that a checkpoint need not read them. Has no setter in Java. */
     private static final String TABLE_CHECKSUMS = "file_checksum_gen_factory";
 
+    /** Version 11 has no setter for it. */
+    private static final String SKIP_TABLE_SIZES = "skip_checking_sst_file_sizes_on_db_open";
+
     private static final List<CompressionType> COMPRESSION_BY_LEVEL = List.of(
             CompressionType.NO_COMPRESSION,
             CompressionType.NO_COMPRESSION,
@@ -69,6 +73,7 @@ final class SharedMemory implements AutoCloseable {
             CompressionType.LZ4_COMPRESSION);
 
     private final RocksDbMemory memory;
+    private final DirectIo io;
     private final WriteBufferBudget budget;
     private final Cache blocks;
     /** Holds nothing: what memtables take is charged to it. */
@@ -80,8 +85,9 @@ final class SharedMemory implements AutoCloseable {
     /** Its copies share its cache of large values, which has no setter in Java. */
     private final Options template;
 
-    SharedMemory(RocksDbMemory memory) {
+    SharedMemory(RocksDbMemory memory, DirectIo io) {
         NativeLibrary.load();
+        this.io = io;
         this.memory = memory;
         this.pace = new CompactionPace();
         this.template = optionsWithoutSetters(memory.totalBytes() / 8);
@@ -91,6 +97,10 @@ final class SharedMemory implements AutoCloseable {
         this.memtables = new LRUCache(memory.totalBytes());
         // Its own limit is never reached: the budget flushes long before.
         this.accounting = new WriteBufferManager(4 * memory.totalBytes(), memtables);
+    }
+
+    DirectIo io() {
+        return io;
     }
 
     CompactionPace pace() {
@@ -131,6 +141,7 @@ final class SharedMemory implements AutoCloseable {
                 .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setMaxBytesForLevelBase(Math.max(LEAST_BASE_BYTES, 2 * MERGED_TABLES * memory.shardWriteBufferBytes()))
                 .setTableFormatConfig(new BlockBasedTableConfig()
+                        .setFormatVersion(RocksDbVersions.TABLE_FORMAT)
                         .setBlockCache(blocks)
                         .setCacheIndexAndFilterBlocks(true)
                         .setPinL0FilterAndIndexBlocksInCache(true)
@@ -155,14 +166,17 @@ final class SharedMemory implements AutoCloseable {
     private static Options optionsWithoutSetters(long blobCacheBytes) {
         Properties ofDatabase = new Properties();
         ofDatabase.setProperty(TABLE_CHECKSUMS, "FileChecksumGenCrc32cFactory");
+        ofDatabase.setProperty(SKIP_TABLE_SIZES, "true");
         Properties ofTables = new Properties();
         ofTables.setProperty(FORGET_DEAD_TABLES, "1000");
         ofTables.setProperty("blob_cache", "{capacity=" + blobCacheBytes + ";num_shard_bits=0}");
-        try (DBOptions database = DBOptions.getDBOptionsFromProps(ofDatabase);
-                ColumnFamilyOptions tables = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(ofTables)) {
+        // These options only tune, so a version of RocksDB that lacks one runs without it.
+        try (ConfigOptions lenient = new ConfigOptions().setIgnoreUnknownOptions(true);
+                DBOptions database = DBOptions.getDBOptionsFromProps(lenient, ofDatabase);
+                ColumnFamilyOptions tables = ColumnFamilyOptions.getColumnFamilyOptionsFromProps(lenient, ofTables)) {
             return new Options(
-                    Objects.requireNonNull(database, "RocksDB knows no " + TABLE_CHECKSUMS),
-                    Objects.requireNonNull(tables, "RocksDB knows no " + FORGET_DEAD_TABLES));
+                    Objects.requireNonNull(database, "RocksDB refuses " + ofDatabase),
+                    Objects.requireNonNull(tables, "RocksDB refuses " + ofTables));
         }
     }
 
@@ -178,7 +192,6 @@ final class SharedMemory implements AutoCloseable {
                 .setWritableFileMaxBufferSize(WRITTEN_BYTES)
                 .setManifestPreallocationSize(64 << 10)
                 .setSkipStatsUpdateOnDbOpen(true)
-                .setSkipCheckingSstFileSizesOnDbOpen(true)
                 .setMaxOpenFiles(OPEN_TABLES)
                 .setMaxFileOpeningThreads(1) // The default starts 15 threads for each opening and each checkpoint.
                 .setStatsDumpPeriodSec(0)

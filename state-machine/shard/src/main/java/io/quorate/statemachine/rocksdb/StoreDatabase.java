@@ -6,7 +6,6 @@ import io.quorate.statemachine.store.StateBatch;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -52,10 +51,24 @@ final class StoreDatabase implements AutoCloseable {
     /** Opens a live directory for reading and writing; RocksDB's own messages go there, too. */
     static StoreDatabase open(SharedMemory shared, Path directory, boolean toLoad)
             throws IOException, RocksDBException {
-        // The marker cannot be the probe: closing it would release the directory's lock.
-        Path probe = Files.createTempFile(directory, "probe", null);
-        boolean direct = DirectIo.isSupported(probe);
-        Files.delete(probe);
+        if (shared.io().worksIn(directory)) {
+            try {
+                return open(shared, directory, toLoad, true);
+            } catch (RocksDBException e) {
+                // RocksDB has a check of its own, which may need more than the probe did.
+                Status.Code code = e.getStatus() == null
+                        ? Status.Code.Undefined
+                        : e.getStatus().getCode();
+                if (code != Status.Code.InvalidArgument && code != Status.Code.NotSupported) {
+                    throw e;
+                }
+            }
+        }
+        return open(shared, directory, toLoad, false);
+    }
+
+    private static StoreDatabase open(SharedMemory shared, Path directory, boolean toLoad, boolean direct)
+            throws RocksDBException {
         Options options = toLoad ? shared.optionsToLoad(direct) : shared.options(direct);
         try {
             return new StoreDatabase(options, RocksDB.open(options, directory.toString()));
@@ -91,7 +104,7 @@ final class StoreDatabase implements AutoCloseable {
                 ReadOptions read = new ReadOptions()) {
             Map<String, Integer> checksums = new HashMap<>(BlobFiles.checksums(db));
             for (LiveFileMetaData table : db.getLiveFilesMetaData()) {
-                byte[] checksum = table.fileChecksum();
+                byte[] checksum = RocksDbVersions.checksumOf(table);
                 if (checksum.length == Integer.BYTES) {
                     String name = Path.of(table.fileName()).getFileName().toString();
                     checksums.put(name, ByteBuffer.wrap(checksum).getInt());

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
+import io.quorate.statemachine.store.StateStore;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
@@ -46,7 +48,7 @@ class DirectIoTest {
         Path file = Files.write(directory.resolve("file"), content);
         CRC32C expected = new CRC32C();
         expected.update(content);
-        assertThat(DirectIo.crc32c(file)).isEqualTo((int) expected.getValue());
+        assertThat(DirectIo.WHERE_POSSIBLE.crc32c(file)).isEqualTo((int) expected.getValue());
     }
 
     @ParameterizedTest
@@ -55,7 +57,7 @@ class DirectIoTest {
         Path file = Files.write(directory.resolve("file"), new byte[(1 << 20) + 7]);
         CRC32C expected = new CRC32C();
         expected.update(new byte[(1 << 20) + 7]);
-        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> assertThat(DirectIo.crc32c(file, block))
+        assertTimeoutPreemptively(Duration.ofMinutes(1), () -> assertThat(DirectIo.WHERE_POSSIBLE.crc32c(file, block))
                 .isEqualTo((int) expected.getValue()));
     }
 
@@ -76,10 +78,63 @@ class DirectIoTest {
         }
     }
 
+    /** Returns direct I/O on a file system that opens every file, and refuses one kind of call from a position on. */
+    private static DirectIo refusing(String call, long from) {
+        return new DirectIo((file, mode) -> {
+            FileChannel whole = FileChannel.open(file, mode);
+            return (SeekableByteChannel) Proxy.newProxyInstance(
+                    DirectIoTest.class.getClassLoader(),
+                    new Class<?>[] {SeekableByteChannel.class},
+                    (proxy, called, args) -> {
+                        if (called.getName().equals(call) && whole.position() >= from) {
+                            throw new IOException("Invalid argument");
+                        }
+                        return called.invoke(whole, args);
+                    });
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"read", "write"})
+    void aFileSystemThatOpensFilesButRefusesTheirUseIsServedThroughThePageCache(String call) throws IOException {
+        assertThat(refusing("nothing", 0).worksIn(directory)).isTrue();
+        assertThat(refusing(call, 0).worksIn(directory)).isFalse();
+        assertThat(directory).isEmptyDirectory();
+
+        Path file =
+                Files.write(directory.resolve("file"), States.noise(1, 1 << 20).toArray());
+        assertThat(refusing(call, 0).crc32c(file))
+                .isEqualTo(States.noise(1, 1 << 20).crc32c(0, 1 << 20));
+    }
+
+    @Test
+    void anErrorInTheMiddleOfAFileIsNotHiddenByThePageCache() throws IOException {
+        Path file = Files.write(directory.resolve("file"), new byte[1 << 20]);
+        assertThatThrownBy(() -> refusing("read", 1).crc32c(file, 4096)).isInstanceOf(IOException.class);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theSwitchReachesRocksDb(boolean enabled) throws IOException {
+        boolean direct = enabled && DirectIo.WHERE_POSSIBLE.worksIn(directory);
+        Path live = directory.resolve("live");
+        try (RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.local(), enabled);
+                StateStore store = stores.open(live, Optional.empty())) {
+            States.put(store, 0, States.key(0), States.key(0));
+            assertThat(DirectoryFiles.list(live))
+                    .filteredOn(file -> file.getFileName().toString().startsWith("OPTIONS"))
+                    .isNotEmpty()
+                    .allSatisfy(options -> assertThat(options)
+                            .content()
+                            .contains(
+                                    "use_direct_reads=" + direct, "use_direct_io_for_flush_and_compaction=" + direct));
+        }
+    }
+
     @Test
     void aFileThatIsNotThereIsNamed() {
         Path file = directory.resolve("none");
-        assertThatThrownBy(() -> DirectIo.crc32c(file))
+        assertThatThrownBy(() -> DirectIo.WHERE_POSSIBLE.crc32c(file))
                 .isInstanceOf(NoSuchFileException.class)
                 .hasMessageContaining(file.toString());
     }
@@ -93,7 +148,7 @@ class DirectIoTest {
             Files.writeString(file, "content");
             CRC32C expected = new CRC32C();
             expected.update("content".getBytes(java.nio.charset.StandardCharsets.US_ASCII));
-            assertThat(DirectIo.crc32c(file)).isEqualTo((int) expected.getValue());
+            assertThat(DirectIo.WHERE_POSSIBLE.crc32c(file)).isEqualTo((int) expected.getValue());
         } finally {
             Files.delete(file);
         }

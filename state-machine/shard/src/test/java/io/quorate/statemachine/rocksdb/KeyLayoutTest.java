@@ -100,7 +100,7 @@ class KeyLayoutTest {
         for (Path file : DirectoryFiles.list(checkpoint)) {
             String name = file.getFileName().toString();
             if (!name.startsWith("LO")) { // LOCK and LOG, which no checkpoint has
-                files.add(new FileEntry(name, Files.size(file), DirectIo.crc32c(file)));
+                files.add(new FileEntry(name, Files.size(file), DirectIo.WHERE_POSSIBLE.crc32c(file)));
             }
         }
         byte[] bytes =

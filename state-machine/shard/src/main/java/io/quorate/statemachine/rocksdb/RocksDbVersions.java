@@ -1,0 +1,56 @@
+package io.quorate.statemachine.rocksdb;
+
+import io.quorate.statemachine.store.StateStoreException;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.RocksDB;
+
+/**
+ * The versions of {@code rocksdbjni} that an embedding program may bring. Nodes send each other their tables, so each of these versions must
+ * open what the others write.
+ */
+final class RocksDbVersions {
+    /** The default of the version that Quorate ships. Later versions default to a format that earlier ones cannot read. */
+    static final int TABLE_FORMAT = 6;
+
+    private static final int OLDEST_MAJOR = 8;
+    private static final int OLDEST_MINOR = 8;
+    private static final int NEWEST_MAJOR = 11;
+
+    private RocksDbVersions() {}
+
+    /**
+     * Checks the library once it is loaded, before any store is opened.
+     *
+     * @throws StateStoreException if its version is not supported
+     */
+    static void check() {
+        try {
+            RocksDB.Version found = RocksDB.rocksdbVersion();
+            check(found.getMajor(), found.getMinor(), found.getPatch());
+        } catch (NoSuchMethodError e) {
+            throw unsupported("of a version before 7");
+        }
+    }
+
+    static void check(int major, int minor, int patch) {
+        if (major < OLDEST_MAJOR || (major == OLDEST_MAJOR && minor < OLDEST_MINOR) || major > NEWEST_MAJOR) {
+            throw unsupported(major + "." + minor + "." + patch);
+        }
+    }
+
+    private static StateStoreException unsupported(String version) {
+        return new StateStoreException("the class path has rocksdbjni " + version + " ("
+                + RocksDB.class.getResource("RocksDB.class") + "), but Quorate works with " + OLDEST_MAJOR + "."
+                + OLDEST_MINOR + " to " + NEWEST_MAJOR
+                + ".x and ships with 10.10.1; pin org.rocksdb:rocksdbjni to one of these");
+    }
+
+    /** Returns the checksum that RocksDB made while it wrote a table, or no bytes if there is none or this version cannot tell it. */
+    static byte[] checksumOf(LiveFileMetaData table) {
+        try {
+            return table.fileChecksum();
+        } catch (NoSuchMethodError e) {
+            return new byte[0];
+        }
+    }
+}
