@@ -1,5 +1,6 @@
 package io.quorate.tests.junit;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -128,6 +130,17 @@ public final class QuorateCluster
             throw new UncheckedIOException("cannot start node " + name, e);
         }
         onStart.accept(node(name));
+    }
+
+    /**
+     * Restarts a node with another build of one of its applications, as a step of a rolling upgrade. The node keeps that build afterwards, also
+     * in later tests that share the cluster.
+     *
+     * @throws IllegalArgumentException if the node has no application of that name; it then keeps running
+     */
+    public void restart(String name, Supplier<? extends Application> build) {
+        NodeModules.replaceApplication(builders.get(checked(name)), build);
+        restart(name);
     }
 
     /**

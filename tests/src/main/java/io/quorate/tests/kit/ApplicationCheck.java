@@ -21,12 +21,12 @@ import java.util.function.Supplier;
  * be equal. What reads a clock in steps of a minute or more is not seen.
  *
  * <p>A {@link io.quorate.statemachine.own.StatefulApplication} is compared by its digest and by the answers to {@link #queries}; it needs at
- * least one of them. It is also saved and opened between entries, and compared around each refusal.
+ * least one of them. It is also saved and opened between entries, and compared around each refusal and with its view.
  *
  * <p>Increments are legal: each entry is applied to a state once. Commands that {@link Application#validate} rejects are skipped.
  * An apply function that throws is a finding. Entries are applied by
- * the {@linkplain Application#version() newest version}; to check an older one that the application still has, check a subclass whose
- * {@code version()} is that one. Not thread-safe.
+ * the {@linkplain Application#version() newest version}; {@link #upgradeFrom} checks the older ones against an earlier
+ * build. Not thread-safe.
  */
 public final class ApplicationCheck {
     private static final int ALL = -1;
@@ -36,6 +36,7 @@ public final class ApplicationCheck {
     private final Supplier<? extends Application> application;
     private final CommandGenerator commands;
     private Optional<CommandGenerator> queries = Optional.empty();
+    private Optional<Supplier<? extends Application>> oldBuild = Optional.empty();
     private long seed = ThreadLocalRandom.current().nextLong();
     private int histories = 60;
     private int commandsPerHistory = 200;
@@ -62,6 +63,21 @@ public final class ApplicationCheck {
     /** Asks these too, at the end of each history; none are asked by default. */
     public ApplicationCheck queries(CommandGenerator newQueries) {
         queries = Optional.of(newQueries);
+        return this;
+    }
+
+    /**
+     * Also checks a rolling upgrade from an earlier build, which shares an apply version with this one.
+     *
+     * <p>At each apply version that both have, they must give equal results, states, timers and answers to {@link #queries}, and each must
+     * continue from the other's saves. This build must also continue from the old one's saves across a raise to each later version. Only
+     * queries that the old build refuses, and a digest that one build lacks, are not compared. Let the generator make the new commands too:
+     * this build must treat them as the old one does until the version is raised.
+     *
+     * @param earlierBuild makes an instance of the build that runs now
+     */
+    public ApplicationCheck upgradeFrom(Supplier<? extends Application> earlierBuild) {
+        oldBuild = Optional.of(earlierBuild);
         return this;
     }
 
@@ -131,6 +147,9 @@ public final class ApplicationCheck {
                 Path place = directory.resolve("history-" + i);
                 HistoryCheck check = new HistoryCheck(history, stores.get(), place, application, queries, random);
                 interruptions += replayable(i, check::run);
+                if (oldBuild.isPresent()) {
+                    interruptions += replayable(i, () -> check.runUpgrade(oldBuild.get()));
+                }
                 references.add(check.reference());
                 entries += history.entries();
             }
@@ -165,8 +184,9 @@ public final class ApplicationCheck {
             return unwrapped(step);
         } catch (BrokenRule broken) {
             String only = history == ALL ? "" : ".onlyHistory(" + history + ")";
-            throw broken.replayedBy("ApplicationCheck.of(...).seed(" + seed + "L).histories(" + histories + ", "
-                    + commandsPerHistory + ")" + only + ".check()");
+            String upgrade = oldBuild.isPresent() ? ".upgradeFrom(...)" : "";
+            throw broken.replayedBy("ApplicationCheck.of(...)" + upgrade + ".seed(" + seed + "L).histories(" + histories
+                    + ", " + commandsPerHistory + ")" + only + ".check()");
         }
     }
 

@@ -37,5 +37,13 @@ public enum Finding {
     /** An own state could not be saved or opened, or what was opened is not the state at the time of the save. */
     SAVE_DIFFERS,
     /** An entry changed an own state although it was refused or reported no effect. */
-    REFUSAL_CHANGED_STATE
+    REFUSAL_CHANGED_STATE,
+    /** A view of an own state does not show the state at the time when it was opened. */
+    VIEW_DIFFERS,
+    /** Two builds share no apply version, or at one that they share they give other results, states, digests, timers or answers. */
+    BUILDS_DIFFER,
+    /** A build cannot open the other's save of an apply version that both have, or continues differently from it. */
+    SAVE_NOT_PORTABLE,
+    /** The state after a raise of the apply version depends on which build made the save, or on when the state was opened. */
+    RAISE_DIFFERS
 }

@@ -8,6 +8,8 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriterId;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +22,8 @@ import java.util.random.RandomGenerator;
  * @param batches in order; their place is their consensus index
  */
 record History(List<EntryBatch> batches) {
+    static final int FEATURE_LEVEL = VersionSupport.EMBEDDING;
+
     private static final ClusterId CLUSTER = new ClusterId(new UUID(0x71756f72L, 1));
     private static final long START_MILLIS = 1_700_000_000_000L;
     /** The session is the first entry, so this is its LSN. */
@@ -35,6 +39,17 @@ record History(List<EntryBatch> batches) {
     /** Records, retries among them. */
     long entries() {
         return batches.stream().mapToLong(batch -> batch.records().size()).sum();
+    }
+
+    /** Returns this history with a batch at the given place, from 1, that raises the apply version. */
+    History withRaise(int place, int applyVersion) {
+        LogRecord raise =
+                LogRecord.sessionless(EntryKind.VERSIONS, new LogVersions(FEATURE_LEVEL, applyVersion).encode());
+        List<EntryBatch> raised = new ArrayList<>(batches);
+        raised.add(
+                place,
+                new EntryBatch(CLUSTER, Generation.FIRST, batches.get(place - 1).clusterTimeMillis(), List.of(raise)));
+        return new History(raised);
     }
 
     static History generate(RandomGenerator random, int commands, CommandGenerator generator, Application leader) {

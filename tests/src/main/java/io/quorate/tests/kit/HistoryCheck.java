@@ -64,12 +64,20 @@ final class HistoryCheck {
         if (!(given instanceof StatefulApplication stateful)) {
             return given;
         }
-        List<Bytes> probes = queries.stream()
+        return new ProbedApplication(stateful, probes(), random.split());
+    }
+
+    /** Checks the upgrade from an earlier build on the same history, and returns the number of restarts. */
+    int runUpgrade(Supplier<? extends Application> oldBuild) {
+        return new UpgradeCheck(oldBuild, application, stores, directory, probes(), random.split()).run(history);
+    }
+
+    private List<Bytes> probes() {
+        return queries.stream()
                 .flatMap(generator ->
                         Stream.generate(() -> generator.next(random)).limit(QUERIES))
                 .distinct()
                 .toList();
-        return new ProbedApplication(stateful, probes, random.split());
     }
 
     private void checkAgain(ReplicaRun first) {
@@ -110,7 +118,7 @@ final class HistoryCheck {
         }
     }
 
-    private static String describe(Optional<Bytes> answer) {
+    static String describe(Optional<Bytes> answer) {
         return answer.map(GuardedApplication::describe).orElse("a refusal");
     }
 

@@ -19,8 +19,8 @@ import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 
 /**
- * Checks an own state around its entries: a refusal must change nothing, and a save must open as the state before the entry. The entry
- * is applied before the save finishes, as on a busy replica.
+ * Checks an own state around its entries: a refusal must change nothing, and a save and a view must show the state before the entry.
+ * The entry is applied before the save finishes and before the view is read, as on a busy replica.
  *
  * @param probes queries whose answers describe the state, together with its digest
  */
@@ -59,11 +59,19 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
         return new Probed(shard, directory);
     }
 
+    private interface Queries {
+        Bytes answer(Bytes query) throws Exception;
+    }
+
     private List<Optional<Bytes>> observe(OwnState state) throws Exception {
-        List<Optional<Bytes>> seen = new ArrayList<>(List.of(state.digest()));
+        return observe(state.digest(), state::query);
+    }
+
+    private List<Optional<Bytes>> observe(Optional<Bytes> digest, Queries queries) {
+        List<Optional<Bytes>> seen = new ArrayList<>(List.of(digest));
         for (Bytes probe : probes) {
             try {
-                seen.add(Optional.of(state.query(probe)));
+                seen.add(Optional.of(queries.answer(probe)));
             } catch (IllegalArgumentException malformed) {
                 seen.add(Optional.empty());
             } catch (Exception e) {
@@ -132,7 +140,7 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
         }
 
         private ApplyResult apply(LogEntry entry, ApplyContext context, List<Optional<Bytes>> before) throws Exception {
-            ApplyResult result = state.apply(entry, context);
+            ApplyResult result = applyBesideView(entry, context, before);
             if (result != null
                     && (result.refused() || !application.tookEffect(result))
                     && !before.equals(observe(state))) {
@@ -142,6 +150,27 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
                                 + ", but changed the state; check a command before you change anything");
             }
             return result;
+        }
+
+        private ApplyResult applyBesideView(LogEntry entry, ApplyContext context, List<Optional<Bytes>> before)
+                throws Exception {
+            Optional<View> offered = state.view();
+            if (offered.isEmpty()) {
+                return state.apply(entry, context);
+            }
+            View view = offered.get();
+            try {
+                ApplyResult result = state.apply(entry, context);
+                if (!before.equals(observe(view.digest(), view::query))) {
+                    throw new BrokenRule(
+                            Finding.VIEW_DIFFERS,
+                            "the view that was opened before lsn " + entry.lsn()
+                                    + " has another digest or other answers than the state had then");
+                }
+                return result;
+            } finally {
+                view.close();
+            }
         }
 
         private List<Optional<Bytes>> reopen(Saver saver, Path saved) throws Exception {

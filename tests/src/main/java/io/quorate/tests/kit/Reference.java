@@ -59,7 +59,7 @@ final class Reference {
         };
     }
 
-    private void compareOutcomes(int batch, List<AppendOutcome> seen, Finding finding, String run) {
+    void compareOutcomes(int batch, List<AppendOutcome> seen, Finding finding, String run) {
         List<AppendOutcome> expected = outcomes.get(batch);
         for (int i = 0; i < expected.size(); i++) {
             if (!expected.get(i).equals(seen.get(i))) {

@@ -17,7 +17,6 @@ import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogVersions;
-import io.quorate.wal.log.VersionSupport;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +39,7 @@ final class ReplicaRun implements AutoCloseable {
     private final StateStoreFactory stores;
     private final Path directory;
     private final Supplier<? extends Application> applications;
+    private final LogVersions firstVersions;
 
     /** Holds the files of an own state, since the directory may be only a name. */
     private final Optional<ScratchDirectory> scratch;
@@ -53,10 +53,21 @@ final class ReplicaRun implements AutoCloseable {
 
     ReplicaRun(
             History history, StateStoreFactory stores, Path directory, Supplier<? extends Application> applications) {
+        this(history, stores, directory, applications, Optional.empty());
+    }
+
+    /** @param firstVersion the apply version with which the log begins; by default the application's newest */
+    ReplicaRun(
+            History history,
+            StateStoreFactory stores,
+            Path directory,
+            Supplier<? extends Application> applications,
+            Optional<Integer> firstVersion) {
         this.history = history;
         this.stores = stores;
         this.applications = applications;
         Application first = applications.get();
+        this.firstVersions = new LogVersions(History.FEATURE_LEVEL, firstVersion.orElse(first.version()));
         this.scratch = first instanceof StatefulApplication ? Optional.of(new ScratchDirectory()) : Optional.empty();
         this.directory = scratch.map(root -> root.make("run")).orElse(directory);
         try {
@@ -69,14 +80,14 @@ final class ReplicaRun implements AutoCloseable {
 
     /** As a process does when it starts: a new application over the last checkpoint. */
     private void open(Application given) {
-        store = saving(() -> OwnStores.of(stores, given, new ShardId("check"), given.version())
+        store = saving(() -> OwnStores.of(stores, given, new ShardId("check"), firstVersions.applyVersion())
                 .open(directory.resolve("live"), checkpoint));
         application = new GuardedApplication(OwnStores.bind(given, store));
         replica = new ReplicaStateMachine(
                 store,
                 application,
                 SessionLimits.FEATURE_LEVEL_1,
-                LogBeginning.of(new LogVersions(VersionSupport.EMBEDDING, application.version())),
+                LogBeginning.of(firstVersions),
                 EntryVerdicts.NONE,
                 EntryJournal.NONE);
     }
@@ -108,6 +119,20 @@ final class ReplicaRun implements AutoCloseable {
             }
         }
         commit(history.batches().size() - 1, observer);
+    }
+
+    /** Applies and commits one batch. */
+    List<AppendOutcome> step(int batch) {
+        List<AppendOutcome> outcomes = replica.apply(1, batch, history.batches().get(batch));
+        replica.commit();
+        return outcomes;
+    }
+
+    /** Saves the state, and lets another instance open it. */
+    void restartWith(Application next) {
+        takeCheckpoint(true);
+        store.close();
+        open(next);
     }
 
     private void apply(int batch, Observer observer) {
@@ -156,6 +181,16 @@ final class ReplicaRun implements AutoCloseable {
             return true;
         });
         return state;
+    }
+
+    /** Returns the rows in which the pending timers are stored. */
+    Map<Bytes, Bytes> timers() {
+        Map<Bytes, Bytes> rows = new TreeMap<>();
+        store.view(Keyspace.SYSTEM).scan(Bytes.utf8("timers"), Optional.of(Bytes.utf8("timert")), (key, value) -> {
+            rows.put(key, value);
+            return true;
+        });
+        return rows;
     }
 
     Optional<Bytes> ask(Bytes query) {

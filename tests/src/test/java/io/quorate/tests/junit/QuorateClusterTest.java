@@ -12,6 +12,7 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.tests.kit.Scores;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -125,6 +126,9 @@ class QuorateClusterTest {
                 .cause()
                 .isInstanceOf(TypedShard.NoResultException.class)
                 .hasMessageContaining("was applied");
+        assertThatThrownBy(() -> CLUSTER.restart("n1", () -> Scores.release(1)))
+                .hasMessageContaining("no application 'scores'");
+        assertThat(CLUSTER.node("n1")).isNotNull();
         assertThatThrownBy(() -> CLUSTER.partition("n4")).hasMessageContaining("only [n1, n2, n3]");
     }
 }

@@ -68,6 +68,23 @@ class OwnStateCheckTest {
         }
 
         @Override
+        public Optional<View> view() {
+            Total seen = fault.equals("views the running state") ? this : new Total(fault);
+            seen.total = total;
+            return Optional.of(new View() {
+                @Override
+                public Bytes query(Bytes query) {
+                    return seen.query(query);
+                }
+
+                @Override
+                public Optional<Bytes> digest() {
+                    return seen.digest();
+                }
+            });
+        }
+
+        @Override
         public Saver save(Path directory) throws Exception {
             if (fault.startsWith("saves nothing")) {
                 return Saver.DONE;
@@ -104,7 +121,8 @@ class OwnStateCheckTest {
         "reads the clock, NOT_DETERMINISTIC",
         "saves nothing, SAVE_DIFFERS",
         "saves nothing and has no digest, SAVE_DIFFERS",
-        "saves too late, SAVE_DIFFERS"
+        "saves too late, SAVE_DIFFERS",
+        "views the running state, VIEW_DIFFERS"
     })
     void aFaultIsNamed(String fault, Finding finding) {
         assertThatThrownBy(check(fault).queries(DIGITS)::check)

@@ -125,6 +125,17 @@ public final class NodeBuilder {
         return this;
     }
 
+    void replaceApplication(Supplier<? extends Application> build) {
+        ApplicationCatalog before = applications;
+        String name = build.get().name();
+        before.create(name);
+        applications(ApplicationCatalog.of(before.names().stream()
+                        .filter(other -> !other.equals(name))
+                        .<Supplier<Application>>map(other -> () -> before.create(other))
+                        .toList())
+                .with(build));
+    }
+
     void intercept(ServerInterceptor calls) {
         this.interceptor = Optional.of(calls);
     }

@@ -1,10 +1,12 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
 /** Attaches modules to a node. It is separate from {@link QuorateNode}, whose methods are stable. API: internal. */
@@ -47,6 +49,11 @@ public final class NodeModules {
     /** As {@link ClusterAdmin#removePeer(ShardId, NodeId)}, for a member whose writes an operator has agreed to give up. */
     public static void removeLost(ClusterAdmin admin, ShardId shard, NodeId node) {
         admin.memberChanges().remove(shard, node, MemberChanges.Purpose.GIVE_UP);
+    }
+
+    /** Gives the nodes that a builder starts from now on another build of one of their applications. */
+    public static void replaceApplication(NodeBuilder node, Supplier<? extends Application> build) {
+        node.replaceApplication(build);
     }
 
     /** Puts an interceptor before all services of the nodes that a builder starts. */
