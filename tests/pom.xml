@@ -20,6 +20,31 @@
   <profiles>
     <!-- What disturbs the machine runs alone. -->
     <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
+    <!-- The RocksDB example is tested here, because a build of its own would lengthen .ci/run. -->
+    <profile>
+      <id>integration</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>rocksdb-example</id>
+                <phase>process-test-resources</phase>
+                <goals><goal>testCompile</goal></goals>
+                <configuration>
+                  <compileSourceRoots>
+                    <root>${project.basedir}/../examples/rocksdb/src/main/java</root>
+                    <root>${project.basedir}/../examples/rocksdb/src/test/java</root>
+                  </compileSourceRoots>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 
   <dependencies>
