@@ -42,7 +42,8 @@ public record ShardHealth(String shard, LogStatus status, boolean healthy, boole
         }
         long lag = lag(status);
         if (lag > maxLag) {
-            problems.add(lag + " entries behind: applied " + status.appliedIndex() + " of " + status.committedIndex());
+            problems.add(lag + " entries behind: applied "
+                    + (status.appliedIndex() < 0 ? "none" : status.appliedIndex()) + " of " + status.committedIndex());
         }
         boolean ready = problems.isEmpty()
                 && status.problemKind().map(ReplicaProblem.Kind::serves).orElse(true);

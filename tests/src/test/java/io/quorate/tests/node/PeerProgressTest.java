@@ -46,7 +46,7 @@ class PeerProgressTest {
 
     private static long lines(List<String> told) {
         return told.stream()
-                .filter(line -> line.startsWith("n2 has applied -1 of"))
+                .filter(line -> line.startsWith("n2 has applied nothing yet"))
                 .count();
     }
 

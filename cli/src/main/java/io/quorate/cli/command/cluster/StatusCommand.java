@@ -138,13 +138,14 @@ public final class StatusCommand implements Callable<Integer> {
         node.outOfService().ifPresent(why -> lines.add("  PROBLEM: " + why));
         for (ReplicaStatus replica : node.shards()) {
             lines.add(String.format(
-                    "  %-18s %-9s epoch %-5d lsn %-10d index %d of %d  %s%s%s",
+                    "  %-18s %-9s epoch %-5d lsn %-10d %s  %s%s%s",
                     replica.shard(),
                     role(replica),
                     replica.epoch(),
                     replica.appliedLsn(),
-                    replica.appliedIndex(),
-                    replica.committedIndex(),
+                    replica.appliedIndex() < 0
+                            ? "nothing applied yet"
+                            : "index " + replica.appliedIndex() + " of " + replica.committedIndex(),
                     replica.descriptor().orElseThrow().consensus(),
                     standby(replica),
                     ShardCondition.complaint(replica).map("  PROBLEM: "::concat).orElse("")));

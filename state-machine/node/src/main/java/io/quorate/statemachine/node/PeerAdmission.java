@@ -77,7 +77,8 @@ final class PeerAdmission {
                     status.get().problem().map(text -> "; it reports: " + text).orElse("");
             long applied = status.get().appliedIndex();
             long received = status.get().receivedBytes();
-            long committed = leader.committedIndex();
+            // The leader was asked first, so the peer may have applied more by now.
+            long committed = Math.max(leader.committedIndex(), applied);
             long behind = committed - applied;
             if (behind < leastBehind || received > mostReceived) {
                 until = calls.deadline();
@@ -87,7 +88,7 @@ final class PeerAdmission {
             progress.accept(node()
                     + (received > 0
                             ? " has received " + (received >> 20) + " MiB of a checkpoint"
-                            : " has applied " + applied + " of " + committed));
+                            : applied < 0 ? " has applied nothing yet" : " has applied " + applied + " of " + committed));
             return OptionalLong.of(behind);
         }
 

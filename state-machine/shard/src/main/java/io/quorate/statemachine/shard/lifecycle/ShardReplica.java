@@ -453,13 +453,15 @@ final class ShardReplica implements HostedShard, GroupEvents {
     public LogStatus status() {
         List<Peer> peers = shared.addresses().locate(group.peers());
         Optional<ReplicaProblem> problem = WorstProblem.of(context, committed, timers, peers);
+        long applied = state.appliedIndex().value();
         return new LogStatus(
                 shared.self(),
                 group.leader().map(Peer::id),
                 group.epoch(),
                 new Lsn(state.appliedLsn().value()),
-                state.appliedIndex().value(),
-                group.announcedCommit(),
+                applied,
+                // What was applied is committed, even if the engine has not heard of that since a restart.
+                Math.max(applied, group.announcedCommit()),
                 group.receivedBytes(),
                 peers,
                 state.facts().versions(),
