@@ -17,6 +17,7 @@ import java.util.Optional;
  */
 public final class AgreedVersions {
     private final VersionSupport support;
+    private final LogVersions first;
     private LogVersions current;
     private boolean changed;
 
@@ -26,6 +27,7 @@ public final class AgreedVersions {
      */
     public AgreedVersions(VersionSupport support, Optional<LogVersions> stored, LogVersions first) {
         this.support = support;
+        this.first = first;
         this.current = stored.orElse(first);
         this.changed = stored.isEmpty();
     }
@@ -48,8 +50,30 @@ public final class AgreedVersions {
     private void check(LogVersions versions, String what) {
         Optional<String> objection = support.objection(versions);
         if (objection.isPresent()) {
-            throw new UnsupportedVersionException(what + ", but this replica " + objection.get()
-                    + "; start it with a build and an application that have these versions");
+            throw new UnsupportedVersionException(what + ", but this replica " + objection.get() + remedy(versions));
+        }
+    }
+
+    private String remedy(LogVersions lacking) {
+        return lacking.applyVersion() < support.applyVersions().oldest()
+                ? "; no data was changed. Unless another member has a later checkpoint for it, run a build that has apply version "
+                        + lacking.applyVersion()
+                        + ", and drop that version only after 'quorate shards upgrade', when 'quorate status' no longer lists it"
+                : "; start it with a build and an application that have these versions";
+    }
+
+    /**
+     * Checks an entry of a followed log before {@link #raise}. A standby or a restore begins at the oldest version of the build that created
+     * it. If the followed log began earlier, refusing the entry would apply its old entries by the wrong version.
+     *
+     * @throws UnsupportedVersionException if the followed log is at an older apply version than this one began with
+     */
+    void checkFollowed(Lsn lsn, Bytes payload) {
+        int followed = LogVersions.decode(payload).applyVersion();
+        if (current.equals(first) && followed < first.applyVersion()) {
+            throw new UnsupportedVersionException("entry " + lsn + " is of apply version " + followed
+                    + ", but this shard was created by a build whose oldest version is " + first.applyVersion()
+                    + "; remove it, and create or restore it again with a build that has apply version " + followed);
         }
     }
 

@@ -301,6 +301,9 @@ public final class BatchSequencer {
         if (entry.kind() == EntryKind.PROMOTE) {
             raiseIfStamped(entry);
         }
+        if (entry.kind() == EntryKind.VERSIONS) {
+            versions.checkFollowed(entry.lsn(), entry.payload());
+        }
         boolean isOfGroup = entry.kind() == EntryKind.SLOT || entry.kind() == EntryKind.STRIPE;
         boolean isOfPrimary = entry.kind() == EntryKind.PROMOTE || isOfGroup && followed.isStandby();
         return isOfPrimary ? ApplyResult.OK : applySystem(entry);

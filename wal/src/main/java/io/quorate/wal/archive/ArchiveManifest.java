@@ -10,6 +10,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * What an archive has. As text, a line each:
@@ -40,6 +42,7 @@ public record ArchiveManifest(
     private static final String MAGIC = "QUORATE-ARCHIVE 2 ";
     private static final String FIRST_MAGIC = "QUORATE-ARCHIVE 1 ";
     private static final String CLOCK = "clock ";
+    private static final Pattern FIRST_VERSION = Pattern.compile("\\.v(\\d{1,9})$");
 
     public ArchiveManifest {
         pieces = List.copyOf(pieces);
@@ -209,6 +212,39 @@ public record ArchiveManifest(
     private boolean beginsWithTheLog() {
         List<ArchivePiece> logs = all(Kind.LOG);
         return !logs.isEmpty() && logs.get(0).first().value() == 1;
+    }
+
+    /** Returns the entry after which the earliest possible restore replays the log: that of the oldest state, or 0 for the log's beginning. */
+    public Lsn oldestBase() {
+        return beginsWithTheLog()
+                ? Lsn.ZERO
+                : all(Kind.STATE).stream()
+                        .map(ArchivePiece::last)
+                        .min(Lsn::compareTo)
+                        .orElse(Lsn.ZERO);
+    }
+
+    /** Returns the name of a piece of the log, which notes the apply version with which that log began. */
+    public static String logPieceName(String unique, int firstApplyVersion) {
+        return unique + ".v" + firstApplyVersion;
+    }
+
+    /** Returns the apply version of the log's first entries; empty if they are not here, or release 0.3 or earlier wrote them. */
+    public Optional<Integer> firstApplyVersion() {
+        return all(Kind.LOG).stream()
+                .filter(piece -> piece.first().value() == 1)
+                .map(piece -> FIRST_VERSION.matcher(piece.name()))
+                .filter(Matcher::find)
+                .map(found -> Integer.parseInt(found.group(1)))
+                .findFirst();
+    }
+
+    /** Returns the entry after which a restore to the end replays the log. */
+    public Lsn newestBase() {
+        return all(Kind.STATE).stream()
+                .map(ArchivePiece::last)
+                .max(Lsn::compareTo)
+                .orElse(Lsn.ZERO);
     }
 
     /** From where to where it can restore, in words. */

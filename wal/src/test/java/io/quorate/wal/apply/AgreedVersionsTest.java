@@ -12,6 +12,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
@@ -74,6 +75,19 @@ class AgreedVersionsTest {
                 .containsExactly(false, true, true, false);
         assertThat(versions.current()).isEqualTo(new LogVersions(2, 2));
         assertThat(applied).containsExactly("a by 2");
+    }
+
+    @Test
+    void aCopyThatBeginsAtALaterVersionThanTheLogThatItFollowsStops() {
+        VersionSupport support = new VersionSupport(new VersionRange(1, 2), new VersionRange(2, 2));
+        AgreedVersions versions = new AgreedVersions(support, Optional.empty(), new LogVersions(1, 2));
+        BatchSequencer sequencer =
+                new BatchSequencer(new WriterSessions(SessionLimits.FEATURE_LEVEL_1), versions, Lsn.ZERO, 0);
+
+        assertThatExceptionOfType(UnsupportedVersionException.class)
+                .isThrownBy(
+                        () -> sequencer.replay(new LogEntry(new Lsn(1), 1, 0, raise(2, 1)), entry -> ApplyResult.OK))
+                .withMessageContaining("a build that has apply version 1");
     }
 
     @Test

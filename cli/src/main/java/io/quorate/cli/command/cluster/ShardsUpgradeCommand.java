@@ -24,6 +24,8 @@ import picocli.CommandLine.Parameters;
                     + " support. The level of 'meta' applies to the cluster: every node must support it, and older nodes can no"
                     + " longer join.",
             "",
+            "It ends when the members have checkpoints that need no older apply version, and lists what still needs one. Repeat it to continue.",
+            "",
             "There is no way back: versions never go down."
         },
         footer = {"  quorate shards upgrade orders --dry-run", "  quorate shards upgrade orders --apply-version 2"})
@@ -45,7 +47,11 @@ final class ShardsUpgradeCommand extends OnCluster implements Runnable {
     public void run() {
         OptionalInt wanted = applyVersion == null ? OptionalInt.empty() : OptionalInt.of(applyVersion);
         Upgrade answer = ask(admin -> admin.upgradeShard(shard, wanted, dryRun));
-        printResult(answer, text(answer));
+        StringBuilder text = new StringBuilder(text(answer));
+        answer.stillNeeded()
+                .forEach(
+                        need -> text.append(System.lineSeparator()).append("  ").append(need.describe()));
+        printResult(answer, text.toString());
     }
 
     private String text(Upgrade answer) {

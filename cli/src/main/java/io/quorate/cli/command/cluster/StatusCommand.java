@@ -6,6 +6,7 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.VersionNeed;
 import io.quorate.statemachine.cluster.status.BuildInfo;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -90,6 +91,7 @@ public final class StatusCommand implements Callable<Integer> {
         for (Code code : Code.values()) {
             describeFindings(code, summary.messages(code), lines);
         }
+        describeVersionNeeds(status.versionNeeds(), lines);
         status.metadataLeader()
                 .map(leader -> leader.peers().stream().map(Peer::role).toList())
                 .ifPresent(roles -> MetadataVoters.warn(Collections.frequency(roles, Role.VOTER), output));
@@ -112,9 +114,22 @@ public final class StatusCommand implements Callable<Integer> {
         json.put(
                 "findings",
                 status.findings().stream().map(ClusterFinding::toJson).toList());
+        json.put(
+                "versionNeeds",
+                status.versionNeeds().stream().map(AdminJson::<ObjectNode>write).toList());
         json.put("health", status.monitor().map(AdminJson::write).orElse(null));
         json.put("nodes", nodes);
         return json;
+    }
+
+    private static void describeVersionNeeds(List<VersionNeed> needs, List<String> lines) {
+        if (!needs.isEmpty()) {
+            lines.add(String.format("%nOld apply versions that builds must keep:"));
+            needs.stream().limit(SHOWN_PER_CODE).forEach(need -> lines.add("  - " + need.describe()));
+            if (needs.size() > SHOWN_PER_CODE) {
+                lines.add("  - and " + (needs.size() - SHOWN_PER_CODE) + " more, which --json lists");
+            }
+        }
     }
 
     private static void describeFindings(Code code, List<String> messages, List<String> lines) {

@@ -27,9 +27,13 @@ public interface Application {
     }
 
     /**
-     * Oldest version of the apply function that this build still has. To change what {@link #apply} does while the cluster
-     * serves: raise {@link #version}, leave this where it was and do as before for entries of the old version, restart the
-     * nodes one by one, then raise the shard's version. By default there is one version only.
+     * Returns the oldest version of the apply function that this build still has; by default {@link #version}. To change {@link #apply}
+     * while the cluster serves, raise {@link #version} and leave this as it was, keep the old behaviour for the old version, restart the
+     * nodes one by one, and run {@code quorate shards upgrade}.
+     *
+     * <p>A later build may raise this once {@code quorate status} lists nothing that needs the old version, in the clusters of standbys
+     * too. Restoring a backup or a point of an archive from before the upgrade needs a build that has the old version. A replica that needs
+     * a dropped version continues from another member's later checkpoint, or halts and keeps its data.
      */
     default int oldestVersion() {
         return version();

@@ -18,6 +18,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.retry.Backoff;
@@ -50,6 +51,10 @@ final class PeerAdmission {
         private long until = calls.deadline();
         private long leastBehind = Long.MAX_VALUE;
         private long mostReceived;
+
+        /** Whether its state is of an older apply version than the leader's. It may have to get past that by a checkpoint. */
+        private boolean lacksUpgrade;
+
         /** What the peer last said is wrong with it, as the end of a message; empty if nothing. */
         private String problem = "";
 
@@ -88,7 +93,10 @@ final class PeerAdmission {
             progress.accept(node()
                     + (received > 0
                             ? " has received " + (received >> 20) + " MiB of a checkpoint"
-                            : applied < 0 ? " has applied nothing yet" : " has applied " + applied + " of " + committed));
+                            : applied < 0
+                                    ? " has applied nothing yet"
+                                    : " has applied " + applied + " of " + committed));
+            lacksUpgrade = peer.role().holdsData() && applyVersion(status.get()) < applyVersion(leader);
             return OptionalLong.of(behind);
         }
 
@@ -121,6 +129,10 @@ final class PeerAdmission {
         this.calls = calls;
         this.skips = skips;
         this.progress = progress;
+    }
+
+    private static int applyVersion(ReplicaStatus replica) {
+        return replica.versions().orElse(LogVersions.FIRST).applyVersion();
     }
 
     /** Opens a joining replica. A peer that has lost its promises in this shard first gets the leader's position in their place. */
@@ -244,7 +256,7 @@ final class PeerAdmission {
             ReplicaStatus leader = calls.awaitLeader(shard, calls.deadline());
             joining.check(leader, peer);
             OptionalLong behind = approach.look(leader);
-            if (behind.isEmpty() || behind.getAsLong() > CLOSE_ENTRIES) {
+            if (behind.isEmpty() || behind.getAsLong() > CLOSE_ENTRIES || approach.lacksUpgrade) {
                 throw new AdminException(
                         "BEHIND",
                         peer.id().node()

@@ -18,6 +18,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -105,6 +106,7 @@ public final class ShardRestore {
         if (!record.awaitsState()) {
             return;
         }
+        requireFirstVersion(record.descriptor());
         Map<String, String> fingerprints = loadAll(record.descriptor());
         if (Set.copyOf(fingerprints.values()).size() > 1) {
             throw new IOException("the members have come to different states, since the archive changed in between "
@@ -112,6 +114,19 @@ public final class ShardRestore {
         }
         String chosen = fingerprints.values().iterator().next();
         calls.onMetadata(ShardOps.CHOOSE, new ShardOps.Choose(record.descriptor(), chosen));
+    }
+
+    /** A restore without a state begins at the oldest apply version of the present build, which must not be later than the log's. */
+    private void requireFirstVersion(ShardDescriptor shard) throws IOException {
+        ArchiveManifest manifest = archive.manifest();
+        int first = manifest.firstApplyVersion().orElse(shard.applyVersion());
+        if (first < shard.applyVersion()
+                && manifest.path(Lsn.ZERO, until.lsn(), until.millis()).stream()
+                        .noneMatch(piece -> piece.kind() == ArchivePiece.Kind.STATE)) {
+            throw new IOException("this restore replays the log from apply version " + first
+                    + ", but the oldest version of the build is " + shard.applyVersion() + "; remove shard "
+                    + shard.shard() + ", and restore a later point, or with a build that has apply version " + first);
+        }
     }
 
     /** Fingerprints by node; the first failure ends all. */

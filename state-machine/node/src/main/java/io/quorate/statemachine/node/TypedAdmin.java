@@ -22,10 +22,12 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.protocol.VersionNeed;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -171,11 +173,19 @@ public final class TypedAdmin {
      * Raises the version of the apply function by which a shard's entries are applied, and its feature level; refused while a
      * member does not have it or does not answer. The feature level of {@code meta} is the cluster's: every node has to have it.
      *
+     * <p>It then waits until the members have checkpoints that no longer need older apply versions. {@link Upgrade#stillNeeded} names those that
+     * could not write them, and standbys and archives. A repeated call continues.
+     *
      * @param applyVersion empty: the newest that all members have
      * @param dryRun true only to hear who stands against it
      */
     public Upgrade upgradeShard(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
-        return new VersionRaise(calls).run(shard, applyVersion, dryRun);
+        return new VersionRaise(calls, progress).run(shard, applyVersion, dryRun);
+    }
+
+    /** Returns what still needs an older apply version than its shard is at, in all shards of this cluster of which a replica answers. */
+    public List<VersionNeed> versionNeeds() {
+        return ClusterStatus.of(calls.everybody()).versionNeeds();
     }
 
     /** A shard's replication slots, by its leader. */

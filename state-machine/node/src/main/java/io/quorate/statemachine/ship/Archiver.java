@@ -18,6 +18,7 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState.Copy;
@@ -49,6 +50,7 @@ final class Archiver extends RetryingSender {
     private final Function<String, ArchiveStore> stores;
 
     private volatile long archived;
+    private volatile Lsn oldestBase = Lsn.ZERO;
     private volatile long bytes;
     private volatile long evenNanos = System.nanoTime();
     private boolean toldOfStrays;
@@ -124,6 +126,7 @@ final class Archiver extends RetryingSender {
         Lsn next = archive.manifest().logEnd().next();
         while (!closed) {
             source.checkLeads();
+            oldestBase = archive.manifest().oldestBase();
             Optional<Gathered> gathered = gather(archive, next);
             if (gathered.isPresent() && !gathered.get().isEmpty()) {
                 if (!write(archive, gathered.get())) {
@@ -174,8 +177,7 @@ final class Archiver extends RetryingSender {
             log.warn("[{}] objects that nobody needs cannot be removed from {}", source.name(), target.place());
         }
         long oldest = timeOfEnd(archive.manifest()) - target.keep().toMillis();
-        return archive.merge(
-                        String.format("%019d-%s", archive.manifest().logEnd().value(), unique()))
+        return archive.merge(logPieceName(archive.manifest().logEnd()))
                 && (target.keep().isZero() || archive.forgetBefore(oldest));
     }
 
@@ -220,7 +222,8 @@ final class Archiver extends RetryingSender {
                 gathered.worthConfirming = SlotSource.worthConfirming(entries, gathered.worthConfirming);
                 next = gathered.last.get().lsn().next();
             }
-            if (!gathered.isEmpty() && isDemotedBefore(next)) {
+            if (!gathered.isEmpty() && isDemotedBefore(next)
+                    || next.compareTo(end) > 0 && lacksUpgradedState(archive.manifest())) {
                 break;
             }
             if (gathered.worthConfirming == 0) { // confirmations alone are no reason to write
@@ -272,6 +275,12 @@ final class Archiver extends RetryingSender {
         archive.date(new WallTimes.Span(lsn, epoch, millis, behind, earlier));
     }
 
+    private String logPieceName(Lsn lsn) {
+        return ArchiveManifest.logPieceName(
+                String.format("%019d-%s", lsn.value(), unique()),
+                source.shard().shipping().applyVersionAfter(Lsn.ZERO));
+    }
+
     private String unique() {
         return Long.toHexString(random.nextLong());
     }
@@ -279,8 +288,7 @@ final class Archiver extends RetryingSender {
     private boolean write(Archive archive, Gathered gathered) throws IOException {
         LogEntry first = gathered.first.orElseThrow();
         LogEntry last = gathered.last.orElseThrow();
-        Archive.PieceWriter writer =
-                archive.begin(Kind.LOG, String.format("%019d-%s", first.lsn().value(), unique()));
+        Archive.PieceWriter writer = archive.begin(Kind.LOG, logPieceName(first.lsn()));
         writer.put(Bytes.wrap(gathered.records.toByteArray()));
         bytes += gathered.records.size();
         boolean written = writer.finish(new Archive.Content(
@@ -318,7 +326,13 @@ final class Archiver extends RetryingSender {
                 .mapToLong(piece -> piece.kind() == Kind.STATE ? piece.toMillis() : piece.fromMillis())
                 .max()
                 .orElse(0);
-        return timeOfEnd(manifest) - latest >= target.state().toMillis();
+        return timeOfEnd(manifest) - latest >= target.state().toMillis() || lacksUpgradedState(manifest);
+    }
+
+    /** With a state after an upgrade, later points are restored without the old apply version. Lower feature levels do not record the upgrade. */
+    private boolean lacksUpgradedState(ArchiveManifest manifest) {
+        return source.wasUpgradedAfter(manifest.newestBase())
+                && source.shard().status().versions().featureLevel() >= VersionSupport.OWNERSHIP;
     }
 
     private boolean writeState(Archive archive) throws IOException {
@@ -362,7 +376,8 @@ final class Archiver extends RetryingSender {
     @Override
     ShipProgress progress() {
         Duration age = Duration.ofNanos(System.nanoTime() - evenNanos);
-        return source.progress(new Lsn(archived), Optional.of(age), bytes, allFailures, problem);
+        return source.progress(new Lsn(archived), Optional.of(age), bytes, allFailures, problem)
+                .replayingAfter(oldestBase);
     }
 
     @Override

@@ -129,6 +129,12 @@ record SlotSource(HostedShard shard, String slot, String target) {
                         && now.condition() == Slot.Condition.ACTIVE);
     }
 
+    /** Returns true if the apply version was raised after an entry, so that replaying from there needs an older version. */
+    boolean wasUpgradedAfter(Lsn lsn) {
+        return shard.shipping().applyVersionAfter(lsn)
+                < shard.status().versions().applyVersion();
+    }
+
     /** What is sent of entries. */
     Bytes encode(int before, List<LogEntry> entries, Compression compression) {
         return shard.shipping().shipped(before, entries).encode(compression);

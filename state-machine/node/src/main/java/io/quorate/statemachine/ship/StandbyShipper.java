@@ -259,7 +259,10 @@ final class StandbyShipper extends RetryingSender {
 
     private void send(ShipWindow window, ShipAnswer start) {
         // of a copy that broke off with another leader only the whole helps
-        Lsn next = start.copying() ? copyState(window).next() : start.applied().next();
+        boolean skipsOldVersions = start.applied().value() == 0 && source.wasUpgradedAfter(Lsn.ZERO);
+        Lsn next = start.copying() || skipsOldVersions
+                ? copyState(window).next()
+                : start.applied().next();
         int before = 0;
         while (!closed) {
             source.checkLeads(epoch);
@@ -316,7 +319,9 @@ final class StandbyShipper extends RetryingSender {
 
     /** The whole state, since the log is not held back that far. Returns the last entry in it. */
     private Lsn copyState(ShipWindow window) {
-        log.info("[{}] sends the whole state: the standby lacks entries that are not kept here", source.name());
+        log.info(
+                "[{}] sends the whole state: the standby lacks entries that are not kept here, or are of an old apply version",
+                source.name());
         Lsn[] at = {Lsn.ZERO};
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), STATE_BYTES, part -> {
             at[0] = part.copy().lsn();

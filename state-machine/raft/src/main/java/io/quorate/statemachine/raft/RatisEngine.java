@@ -12,6 +12,7 @@ import io.quorate.statemachine.raft.group.RaftRecipientCheck;
 import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatReceiver;
+import io.quorate.statemachine.raft.replication.CheckpointService;
 import io.quorate.statemachine.raft.scan.ClosedRaftLog;
 import io.quorate.statemachine.raft.scan.RaftLogScanner;
 import io.quorate.statemachine.raft.storage.PurgedSegments;
@@ -32,6 +33,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.RunningClock;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
@@ -78,6 +80,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final RatisNode node;
     private final RatisDialer dialer;
     private final RunningClock clock;
+    private final CheckpointService checkpoints;
 
     /** The revision of the address book at the last tick. */
     private long addressRevision;
@@ -97,6 +100,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 settings.tickMillis(), settings.electionTimeoutMax().toMillis());
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
         directory.reveal();
+        DurableFiles.deleteTree(host.incomingCheckpoints());
+        this.checkpoints = new CheckpointService(
+                host.outgoingCheckpoints(),
+                group -> find(group).map(RatisGroup::state),
+                host.executors().readers());
         this.nodes = new OtherNodes(config, host.peers(), connections, dialer, this, host.executors());
         this.node = new RatisNode(
                 this::server,
@@ -164,10 +172,16 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
             }
         }
         nodes.start();
+        host.transport().serve(checkpoints);
         ScheduledExecutorService scheduler = host.executors().scheduler();
         String name = "[" + config.self() + "] periodic work of Raft";
         PeriodicWork.start(scheduler, name, this::tick, config.raft().tickMillis(), TimeUnit.MILLISECONDS);
-        PeriodicWork.start(scheduler, name, () -> all().forEach(RatisGroup::adaptDivision), 1, TimeUnit.SECONDS);
+        PeriodicWork.start(scheduler, name, this::eachSecond, 1, TimeUnit.SECONDS);
+    }
+
+    private void eachSecond() {
+        all().forEach(RatisGroup::adaptDivision);
+        checkpoints.expire();
     }
 
     private RaftServer build(Parameters parameters) throws IOException {

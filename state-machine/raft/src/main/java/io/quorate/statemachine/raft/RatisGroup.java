@@ -11,6 +11,7 @@ import io.quorate.statemachine.raft.election.WitnessLeader;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.group.ReadProbe;
+import io.quorate.statemachine.raft.replication.CheckpointFetch;
 import io.quorate.statemachine.raft.replication.RaftContext;
 import io.quorate.statemachine.raft.replication.Senders;
 import io.quorate.statemachine.raft.replication.UnreadableLog;
@@ -151,6 +152,7 @@ final class RatisGroup implements ConsensusGroup {
         this.view = new RaftView(node.server(), id, node.addresses(), () -> machine.durability()
                 .map(log -> log.log().truncations())
                 .orElse(-1L));
+        machine.fetchWith(new CheckpointFetch(driver, view, host));
         Senders senders = new Senders(node.sendDelay(), new UnreadableLog(view, () -> host.checkpoint(group)));
         this.context = new RaftContext(view, driver.state(), driver.health(), senders, node);
         this.probe = new ReadProbe(view, group, node.peers());
@@ -417,6 +419,10 @@ final class RatisGroup implements ConsensusGroup {
         } else if (verdict == LeaderSilence.Verdict.LATE) {
             resignation.ask(succession::nodeGone);
         }
+    }
+
+    AppliedState state() {
+        return context.state();
     }
 
     /** Called about once a second. */

@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.raft.compat.FollowerTransactions;
 import io.quorate.statemachine.raft.compat.LogCacheEviction;
 import io.quorate.statemachine.raft.compat.RatisThreads;
+import io.quorate.statemachine.raft.replication.CheckpointFetch;
 import io.quorate.statemachine.raft.storage.GroupDurability;
 import io.quorate.statemachine.raft.storage.RatisCheckpoints;
 import io.quorate.statemachine.raft.sync.RaftSync;
@@ -24,6 +25,7 @@ import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -62,6 +64,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     private final RaftSync sync;
     private final RatisCheckpoints checkpoints;
     private GroupDurability durability;
+    private Optional<CheckpointFetch> fetch = Optional.empty();
 
     RatisStateMachineAdapter(ReplicaDriver driver, RaftSync sync) {
         this.driver = driver;
@@ -69,6 +72,11 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         this.health = driver.health();
         this.sync = sync;
         this.checkpoints = new RatisCheckpoints(state.checkpoints());
+    }
+
+    /** Sets what takes the replica past entries of a dropped apply version; before Ratis sees this machine. */
+    void fetchWith(CheckpointFetch given) {
+        fetch = Optional.of(given);
     }
 
     /** Sets who hears of events; before Ratis sees this machine. */
@@ -132,12 +140,29 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         if (health.isParked()) {
             driver.flush();
         }
-        if (health.awaitUnparked(() -> isSuperseded(entry.getIndex()) || durability.isClosing())) {
+        if (waitsOut(entry.getIndex())) {
             return DONE; // nothing is applied any more, or a snapshot covers it; nobody is answered from here
         }
-        return driver.applyBatch(chosen(transaction), answersEach())
-                .map(this::reply)
-                .orElse(DONE);
+        Optional<List<AppendOutcome>> outcomes = driver.applyBatch(chosen(transaction), answersEach());
+        if (outcomes.isEmpty() && fetch.isPresent() && state.isOfDroppedVersion()) {
+            waitsOut(entry.getIndex()); // No further entry may come that would start the fetch.
+        }
+        return outcomes.map(this::reply).orElse(DONE);
+    }
+
+    /** Holds the apply thread while the replica is halted, and returns true if the entry must not be applied. */
+    private boolean waitsOut(long index) {
+        BooleanSupplier over = () -> isSuperseded(index) || durability.isClosing() || health.isClosing();
+        while (health.awaitUnparked(() ->
+                over.getAsBoolean() || fetch.filter(CheckpointFetch::isDue).isPresent())) {
+            if (over.getAsBoolean()
+                    || Thread.currentThread().isInterrupted()
+                    || fetch.isEmpty()
+                    || fetch.get().advance(index, over)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static ChosenEntry chosen(TransactionContext transaction) {
@@ -303,6 +328,9 @@ class RatisStateMachineAdapter extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
+        if (fetch.isPresent()) {
+            fetch.get().discard();
+        }
         checkpoints.reloadReceived();
         driver.finishInstall(() -> {
             durability.log().snapshotInstalled();

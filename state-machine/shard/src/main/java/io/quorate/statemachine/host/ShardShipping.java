@@ -58,6 +58,16 @@ public interface ShardShipping {
         return Optional.empty();
     }
 
+    /** Returns the oldest apply version that a start or a recovery of this replica may need; empty for a witness. */
+    default Optional<Integer> oldestNeededVersion() {
+        return Optional.empty();
+    }
+
+    /** Returns the apply version that was in force after an entry, or a lower one where that is not known. */
+    default int applyVersionAfter(Lsn lsn) {
+        return 1;
+    }
+
     /** This node's wall time less the shard's cluster time, in milliseconds; where it does not lead, that of the last entry. */
     long clockBehindMillis();
 

@@ -14,6 +14,7 @@ import java.util.Optional;
  * @param sentBytes since this leader began to send
  * @param failures attempts that ended in an error, since this leader began to send
  * @param problem why nothing is sent now; empty if it is
+ * @param replaysAfter the earliest entry after which the receiver may replay the log: a standby's last one, or an archive's oldest state
  */
 public record ShipProgress(
         Lsn applied,
@@ -22,4 +23,22 @@ public record ShipProgress(
         Optional<Duration> lag,
         long sentBytes,
         long failures,
-        Optional<String> problem) {}
+        Optional<String> problem,
+        Lsn replaysAfter) {
+    /** Creates the progress of a receiver that continues after its last entry. */
+    public ShipProgress(
+            Lsn applied,
+            long lagEntries,
+            long lagBytes,
+            Optional<Duration> lag,
+            long sentBytes,
+            long failures,
+            Optional<String> problem) {
+        this(applied, lagEntries, lagBytes, lag, sentBytes, failures, problem, applied);
+    }
+
+    /** Returns a copy for a receiver that may replay from an earlier entry. */
+    public ShipProgress replayingAfter(Lsn base) {
+        return new ShipProgress(applied, lagEntries, lagBytes, lag, sentBytes, failures, problem, base);
+    }
+}

@@ -73,6 +73,7 @@ public final class ReplicaStateMachine {
     private StoredTimers timers;
     private StoredAnswers answers;
     private StoredOwnedKeys keys;
+    private StoredVersionSteps versionSteps;
 
     /** Set before the store has the entries that it numbers. */
     private volatile Numbering numbering;
@@ -116,6 +117,7 @@ public final class ReplicaStateMachine {
         recentOutcomes.jumpedTo(position.lsn());
         chain = chain.map(earlier -> new StoredChain(beginning.group(), store));
         system = StoredSystem.load(store, application, beginning);
+        versionSteps = new StoredVersionSteps(store, beginning.versions().applyVersion(), versions());
         // while a state is being copied its rows may be there in part
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
@@ -190,6 +192,11 @@ public final class ReplicaStateMachine {
     /** The versions in force after the last batch applied. */
     public LogVersions versions() {
         return system.versions().current();
+    }
+
+    /** Returns where the apply version rose, up to the last batch applied. */
+    public StoredVersionSteps versionSteps() {
+        return versionSteps;
     }
 
     /** The slots after the last batch applied. */
@@ -327,6 +334,7 @@ public final class ReplicaStateMachine {
             if (store instanceof ExternalState external) {
                 external.useVersion(versions().applyVersion());
             }
+            versionSteps.placed(entry.lsn(), versions(), batch);
         }
         Optional<SlotNeed> need = system.slots().need();
         if (need.isEmpty()) {

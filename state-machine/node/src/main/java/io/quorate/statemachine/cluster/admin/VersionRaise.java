@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.VersionNeed;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Role;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 
 /**
  * Raises the versions of a shard's log. The feature level of the cluster's metadata is the cluster's: every node has to have it, also who is no
@@ -24,9 +26,15 @@ import java.util.OptionalInt;
  */
 public final class VersionRaise {
     private final ClusterCalls calls;
+    private final Consumer<String> progress;
 
     public VersionRaise(ClusterCalls calls) {
+        this(calls, line -> {});
+    }
+
+    public VersionRaise(ClusterCalls calls, Consumer<String> progress) {
         this.calls = calls;
+        this.progress = progress;
     }
 
     /** As {@link io.quorate.statemachine.node.TypedAdmin#surveyVersions}. */
@@ -37,7 +45,8 @@ public final class VersionRaise {
     /** As {@link io.quorate.statemachine.node.TypedAdmin#upgradeShard}. */
     public Upgrade run(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
         if (!shard.equals(MetadataShard.ID)) {
-            return ask(shard, Optional.empty(), applyVersion, dryRun);
+            Upgrade upgrade = ask(shard, Optional.empty(), applyVersion, dryRun);
+            return dryRun || upgrade.wanted().applyVersion() == 1 ? upgrade : finish(shard, upgrade);
         }
         Upgrade plan = ask(shard, Optional.empty(), applyVersion, true);
         int level = plan.wanted().featureLevel();
@@ -54,6 +63,11 @@ public final class VersionRaise {
                     "the cluster was not raised to feature level " + level + ": " + String.join("; ", objections));
         }
         return ask(shard, Optional.of(level), applyVersion, false);
+    }
+
+    private Upgrade finish(ShardId shard, Upgrade raise) {
+        List<VersionNeed> needs = new UpgradeCheckpoints(calls, shard, progress).finish(raise);
+        return new Upgrade(raise.before(), raise.wanted(), raise.objections(), raise.lsn(), raise.raised(), needs);
     }
 
     private Upgrade ask(ShardId shard, Optional<Integer> level, OptionalInt applyVersion, boolean dryRun) {

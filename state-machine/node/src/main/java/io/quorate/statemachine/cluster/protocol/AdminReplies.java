@@ -55,9 +55,24 @@ public final class AdminReplies {
             Map<PeerId, VersionSupport> members,
             Map<PeerId, String> silent) {}
 
-    /** A raise of a shard's versions. A dry run has no LSN. */
+    /**
+     * A raise of a shard's versions. A dry run has no LSN.
+     *
+     * @param stillNeeded what needs an older apply version afterwards; empty for a dry run
+     */
     public record Upgrade(
-            LogVersions before, LogVersions wanted, List<String> objections, Optional<Lsn> lsn, boolean raised) {}
+            LogVersions before,
+            LogVersions wanted,
+            List<String> objections,
+            Optional<Lsn> lsn,
+            boolean raised,
+            @IfSet List<VersionNeed> stillNeeded) {
+        /** Creates the result of a raise after which nothing is known to need an older version. */
+        public Upgrade(
+                LogVersions before, LogVersions wanted, List<String> objections, Optional<Lsn> lsn, boolean raised) {
+            this(before, wanted, objections, lsn, raised, List.of());
+        }
+    }
 
     /**
      * A shard after its promotion or demotion.

@@ -18,6 +18,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripedObjects.Listing;
@@ -107,9 +108,31 @@ public final class LogOps {
 
     public record Verifying(Optional<String> progress, Optional<ShardVerification> result) {}
 
+    /** @param repeats whether an entry is written even if it changes nothing; release 0.3 ignores this */
     public record Raise(
-            ShardId shard, Optional<Integer> featureLevel, Optional<Integer> applyVersion, Optional<Boolean> dryRun)
-            implements ShardRequest {}
+            ShardId shard,
+            Optional<Integer> featureLevel,
+            Optional<Integer> applyVersion,
+            Optional<Boolean> dryRun,
+            @IfSet boolean repeats)
+            implements ShardRequest {
+        public Raise(
+                ShardId shard,
+                Optional<Integer> featureLevel,
+                Optional<Integer> applyVersion,
+                Optional<Boolean> dryRun) {
+            this(shard, featureLevel, applyVersion, dryRun, false);
+        }
+
+        public static Raise repeating(ShardId shard, LogVersions versions) {
+            return new Raise(
+                    shard,
+                    Optional.of(versions.featureLevel()),
+                    Optional.of(versions.applyVersion()),
+                    Optional.empty(),
+                    true);
+        }
+    }
 
     public record Slots(List<SlotInfo> slots) {}
 

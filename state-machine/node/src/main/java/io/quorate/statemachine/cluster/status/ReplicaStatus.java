@@ -36,6 +36,7 @@ import java.util.stream.Stream;
  * @param problemKind names the kind of {@code problem}; empty without one, and from a node of release 0.3 or earlier
  * @param catchingUp whether it leads, but has yet to apply entries of earlier leaders. What it reports of its state, such as
  *     {@code standby} and {@code appliedLsn}, may then be outdated
+ * @param neededVersions absent for a witness and a gossip replica, in the brief form, and from a node of release 0.3 or earlier
  */
 public record ReplicaStatus(
         ShardId shard,
@@ -69,7 +70,8 @@ public record ReplicaStatus(
         @IfSet long missingStripeParts,
         @IfSet String address,
         @IfSet String problemKind,
-        @IfSet boolean catchingUp) {
+        @IfSet boolean catchingUp,
+        Optional<NeededVersions> neededVersions) {
     public ReplicaStatus {
         consensus = consensus.isEmpty() ? Consensus.RAFT.engine() : consensus;
         peers = List.copyOf(peers);
@@ -141,7 +143,8 @@ public record ReplicaStatus(
                 missingStripeParts,
                 address,
                 "",
-                false);
+                false,
+                Optional.empty());
     }
 
     /** Returns its problem with the kind. A kind that only a later release knows counts as a failure. */

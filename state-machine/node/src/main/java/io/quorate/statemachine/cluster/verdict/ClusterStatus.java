@@ -1,9 +1,11 @@
 package io.quorate.statemachine.cluster.verdict;
 
+import io.quorate.statemachine.cluster.protocol.VersionNeed;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.VersionNeeds;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.util.List;
@@ -54,6 +56,13 @@ public record ClusterStatus(
                 .filter(worst -> worst.compareTo(least) <= 0)
                 .map(worst -> worst == ClusterFinding.Severity.CRITICAL ? State.DOWN : State.DEGRADED)
                 .orElse(State.HEALTHY);
+    }
+
+    /** Returns what still needs old apply versions. That is no finding, and does not affect the state. */
+    public List<VersionNeed> versionNeeds() {
+        return shards.stream()
+                .flatMap(shard -> VersionNeeds.among(shard.replicas()).stream())
+                .toList();
     }
 
     public long nodesUp() {

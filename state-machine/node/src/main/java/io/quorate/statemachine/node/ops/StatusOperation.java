@@ -199,7 +199,8 @@ final class StatusOperation {
                 parts > 0 ? StripeKeeper.missingParts(shard) : 0,
                 "",
                 status.problemKind().map(Enum::name).orElse(""),
-                status.leads() && !ready.equals(OptionalLong.of(status.epoch())));
+                status.leads() && !ready.equals(OptionalLong.of(status.epoch())),
+                full ? VersionOperations.needed(shard, status) : Optional.empty());
     }
 
     private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {

@@ -4,17 +4,27 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.status.NeededVersions;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.slot.Slot;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** What a node tells and does about the versions of a shard's log. Blocking. */
@@ -44,10 +54,38 @@ public final class VersionOperations {
             return new Upgrade(survey.agreed(), wanted, objections, Optional.empty(), false);
         }
         // Without a change nothing is written: the versions are already in force, as in a new metadata shard.
-        Lsn lsn = changes
+        Lsn lsn = changes || request.repeats()
                 ? new Lsn(committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"))
                 : shard.status().applied();
         return new Upgrade(survey.agreed(), wanted, objections, Optional.of(lsn), changes);
+    }
+
+    /** Returns what a replica reports about the apply versions that are needed; empty for a witness or a gossip replica. */
+    static Optional<NeededVersions> needed(HostedShard shard, LogStatus status) {
+        if (shard.ordering() != Ordering.TOTAL) {
+            return Optional.empty();
+        }
+        ShardShipping shipping = shard.shipping();
+        Map<String, Integer> standbys = new HashMap<>();
+        Map<String, Integer> archives = new HashMap<>();
+        for (SlotStatus listed : status.leads() ? shard.slots() : List.<SlotStatus>of()) {
+            Slot slot = listed.slot();
+            Lsn base = shipping.progress(slot.name())
+                    .map(ShipProgress::replaysAfter)
+                    .orElse(Lsn.ZERO);
+            if (ArchiveTarget.isOne(slot.target())) {
+                archives.put(slot.name(), shipping.applyVersionAfter(base));
+            } else if (!slot.target().isEmpty()) {
+                // The slot knows a standby's position while no sender has heard from it.
+                Lsn last = new Lsn(Math.max(base.value(), slot.confirmed().value()));
+                standbys.put(
+                        slot.name(),
+                        last.compareTo(status.applied()) >= 0
+                                ? status.versions().applyVersion()
+                                : shipping.applyVersionAfter(last));
+            }
+        }
+        return shipping.oldestNeededVersion().map(own -> new NeededVersions(own, standbys, archives));
     }
 
     /**

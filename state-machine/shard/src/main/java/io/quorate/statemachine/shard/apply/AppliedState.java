@@ -10,6 +10,7 @@ import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredChain;
 import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.replica.StoredVersionSteps;
 import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
@@ -26,6 +27,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.log.VersionSupport;
@@ -63,6 +65,7 @@ public final class AppliedState {
     private final Watermark appliedLsn = new Watermark(0);
     private final Watermark appliedRevision = new Watermark(0);
     private final CheckpointMaker maker;
+    private final CheckpointVersions checkpointVersions;
     private final SlotJournal journal;
     /** Held while a batch is applied, so that nothing is promised about an entry that is under way. */
     private final Object applying = new Object();
@@ -79,6 +82,7 @@ public final class AppliedState {
     private volatile StateFacts facts;
     private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
     private volatile long idempotencyBytes;
+    private volatile Optional<StoredVersionSteps> versionSteps = Optional.empty();
     private volatile Numbering numbering = Numbering.FIRST;
     private volatile OwnedKeys ownedKeys = OwnedKeys.ALL;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
@@ -109,6 +113,7 @@ public final class AppliedState {
                 new LogVersions(1, descriptor.applyVersion()), descriptor.groupId(), descriptor.standby());
         this.facts = StateFacts.before(beginning);
         this.reader = new StateReader(application, use, () -> store, () -> facts.standing());
+        this.checkpointVersions = new CheckpointVersions(descriptor.applyVersion());
         this.maker = new CheckpointMaker(checkpoints, journal);
     }
 
@@ -243,6 +248,7 @@ public final class AppliedState {
             pins.opened(store);
             position = replica.position();
             journal.opened(position.lsn(), replica.slotNeed());
+            checkpointVersions.opened(replica.versions().applyVersion(), position.index());
             lsnIndex = new LsnIndex(position);
             if (newest.isPresent() && newest.get().index() != position.index()) {
                 throw new IOException("checkpoint " + newest.get().directory() + " holds the state at index "
@@ -265,7 +271,9 @@ public final class AppliedState {
     Optional<RuntimeException> unusable() {
         Optional<RuntimeException> why = Optional.empty();
         try {
-            if (!isWitness()) { // whose versions stay the first
+            // A checkpoint or a copy may replace an empty state before any entry of a dropped version is applied.
+            boolean mayBeReplaced = replica.position().index() < 0 && isDropped(replica.versions());
+            if (!isWitness() && !mayBeReplaced) { // A witness' versions stay the first.
                 replica.checkVersions();
             }
             replica.checkSkips();
@@ -374,6 +382,7 @@ public final class AppliedState {
         }
         timers = replica.timers();
         idempotencyBytes = replica.idempotencyBytes();
+        versionSteps = Optional.of(replica.versionSteps());
         numbering = replica.numbering();
         ownedKeys = replica.ownedKeys();
         facts = next;
@@ -393,7 +402,10 @@ public final class AppliedState {
     Position checkpoint(BooleanSupplier allowed) throws IOException {
         StateStore open = reader.enter();
         try {
-            return maker.make(open, facts.slotNeed(), lsnIndex, allowed);
+            StateFacts before = facts;
+            Position position = maker.make(open, before.slotNeed(), lsnIndex, allowed);
+            checkpointVersions.written(before.versions().applyVersion(), position.index());
+            return position;
         } finally {
             use.exit();
         }
@@ -456,6 +468,35 @@ public final class AppliedState {
     /** Cluster time of the last batch applied, in milliseconds; a new leader goes on from it before the store may have that batch. */
     public long clusterTimeMillis() {
         return clusterTimeMillis;
+    }
+
+    /** Returns the oldest apply version that a start or a recovery of this replica may need. */
+    public int oldestNeededVersion() {
+        return Math.min(checkpointVersions.oldest(), facts.versions().applyVersion());
+    }
+
+    /** Returns the apply version of the newest checkpoint. */
+    public int checkpointVersion() {
+        return checkpointVersions.newest();
+    }
+
+    /** Returns true if the state is of an apply version that is older than all of this build. */
+    public boolean isOfDroppedVersion() {
+        return !isWitness() && isDropped(facts.versions());
+    }
+
+    private boolean isDropped(LogVersions versions) {
+        return versions.applyVersion() < application.oldestVersion();
+    }
+
+    /** Returns true if the apply version was raised, and a checkpoint would help to end the need for the old one. */
+    public boolean needsCheckpointForVersion() {
+        return checkpointVersions.isCheckpointDue(facts.versions().applyVersion(), bytesSinceCheckpoint() > 0);
+    }
+
+    /** As {@link StoredVersionSteps#versionAfter}. */
+    public int applyVersionAfter(Lsn lsn) {
+        return versionSteps.map(steps -> steps.versionAfter(lsn)).orElse(descriptor.applyVersion());
     }
 
     /** Bytes of entries applied since the last checkpoint. */

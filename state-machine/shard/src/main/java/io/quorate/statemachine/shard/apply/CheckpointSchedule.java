@@ -64,6 +64,16 @@ public final class CheckpointSchedule {
         return true;
     }
 
+    /** As {@link #isDue}, for a checkpoint that should come at once: true unless one is running, or one has failed lately. */
+    public synchronized boolean beginsAtOnce(long nowNanos) {
+        if (running || failed && nowNanos - lastNanos < RETRY.toNanos()) {
+            return false;
+        }
+        running = true;
+        lastNanos = nowNanos;
+        return true;
+    }
+
     /** After a burst or a replay, a checkpoint disturbs few writers, and spares a restart from applying all of it again. */
     private boolean hasBurstEnded(long pendingBytes, long nowNanos) {
         if (nowNanos - windowStartNanos < WINDOW.toNanos()) {

@@ -13,6 +13,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -250,6 +251,28 @@ public final class ReplicaDriver implements GroupListener {
             throw e;
         }
         return !health.isParked();
+    }
+
+    /**
+     * Makes a received checkpoint the one at which this halted replica is opened next.
+     *
+     * @throws IOException also while another checkpoint is being installed
+     */
+    public void adoptForRestart(StateCheckpoint received) throws IOException {
+        try {
+            state.betweenCheckpoints(() -> {
+                try {
+                    if (!running) {
+                        throw new IOException("another checkpoint is being installed");
+                    }
+                    state.checkpoints().adopt(received);
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
     }
 
     /** A checkpoint that was not installed must not justify a compaction, and a restart must not begin at it. */

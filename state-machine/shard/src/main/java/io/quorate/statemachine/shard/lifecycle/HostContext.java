@@ -116,6 +116,16 @@ public final class HostContext implements EngineContext {
         return host.directory().firstState(group);
     }
 
+    /** Returns a scratch directory for the checkpoints that are being fetched. */
+    public Path incomingCheckpoints() {
+        return host.directory().live(new UUID(0, 2));
+    }
+
+    /** Returns a scratch directory for the links of the checkpoints that are being served. */
+    public Path outgoingCheckpoints() {
+        return host.directory().live(new UUID(0, 3));
+    }
+
     /** Returns the group of a shard that is served. */
     public Optional<ConsensusGroup> group(UUID group) {
         return host.lives().served().find(group).map(served -> served.shard().group());

@@ -95,11 +95,14 @@ final class HostTicks {
     }
 
     private void checkpointIfDue(ServedReplicas.Served hosted, long nowNanos) {
-        if (hosted.checkpoints()
-                .isDue(
-                        hosted.shard().bytesSinceCheckpoint(),
-                        nowNanos,
-                        lives.served().all().size())) {
+        boolean upgraded = hosted.driver().state().needsCheckpointForVersion()
+                && !hosted.driver().health().isParked();
+        if (upgraded && hosted.checkpoints().beginsAtOnce(nowNanos)
+                || hosted.checkpoints()
+                        .isDue(
+                                hosted.shard().bytesSinceCheckpoint(),
+                                nowNanos,
+                                lives.served().all().size())) {
             host.space().checkpoint(hosted.shard(), hosted.checkpoints());
         }
     }

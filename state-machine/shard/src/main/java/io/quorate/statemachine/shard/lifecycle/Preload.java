@@ -98,6 +98,9 @@ final class Preload {
         EntryBatch batch = new EntryBatch(descriptor.cluster(), descriptor.generation(), 0, List.of(record));
         AppendOutcome outcome = replica.apply(FirstState.TERM, ++index, batch).get(0);
         replica.commit();
+        if (record.kind() == EntryKind.STATE && !replica.standing().copying()) {
+            replica.checkVersions(); // Otherwise the shard would be created, and then halt.
+        }
         return outcome;
     }
 

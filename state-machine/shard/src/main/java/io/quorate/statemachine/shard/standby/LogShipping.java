@@ -151,6 +151,16 @@ public final class LogShipping implements ShardShipping {
     }
 
     @Override
+    public Optional<Integer> oldestNeededVersion() {
+        return state.isWitness() ? Optional.empty() : Optional.of(state.oldestNeededVersion());
+    }
+
+    @Override
+    public int applyVersionAfter(Lsn lsn) {
+        return state.applyVersionAfter(lsn);
+    }
+
+    @Override
     public long clockBehindMillis() {
         return appends.clock().behindMillis(shard.epoch());
     }
