@@ -70,7 +70,8 @@ final class MetricHelp {
                     "Until the certificate in use, or its CA, expires; negative afterwards."),
             Map.entry("quorate_sessions", "Writer sessions that are open."),
             Map.entry(
-                    "quorate_idempotency_bytes", "What idempotency keys and their results count towards their limit."),
+                    "quorate_idempotency_bytes",
+                    "What idempotency keys and their small results count towards their limit."),
             Map.entry("quorate_timers", "Timers that are pending."),
             Map.entry("quorate_slots", "Replication slots of the shard."),
             Map.entry(

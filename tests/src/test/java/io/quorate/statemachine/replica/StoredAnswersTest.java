@@ -19,6 +19,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -42,9 +43,13 @@ class StoredAnswersTest {
         store = new MemoryStateStores().open(directory, Optional.empty());
     }
 
+    private StoredAnswers reopen() {
+        return new StoredAnswers(store, false, 512, () -> VersionSupport.EMBEDDING);
+    }
+
     /** Applies a record as a replica that has just been opened does, and returns its LSN or the reason for its rejection. */
     private Object append(String key, long now, int resultBytes) {
-        StoredAnswers answers = new StoredAnswers(store, false, 512);
+        StoredAnswers answers = reopen();
         StateBatch batch = new StateBatch();
         answers.begin(batch);
         LogRecord plain = LogRecord.sessionless(EntryKind.USER, Bytes.EMPTY);
@@ -91,7 +96,9 @@ class StoredAnswersTest {
         assertThat(append("", TEN_MINUTES - 1, 0)).isEqualTo(5L);
         assertThat(append("a", TEN_MINUTES - 1, 0)).isEqualTo(1L);
 
+        assertThat(reopen().hasDroppedKeys()).isFalse();
         assertThat(append("e", TEN_MINUTES, 1000)).isEqualTo(6L);
+        assertThat(reopen().hasDroppedKeys()).isTrue();
         assertThat(append("b", TEN_MINUTES, 0)).isEqualTo(2L);
         assertThat(append("f", TEN_MINUTES, 0))
                 .as("results count too")

@@ -67,8 +67,16 @@ public sealed interface AppendOutcome {
      * May or may not be, or become, part of the log, also later. The same record again, in its writer session, would settle it; that is
      * what a client does by itself until the deadline. Another append of the same command is another entry, unless both have the same
      * {@link IdempotencyKey}.
+     *
+     * @param forgotten true if the shard has dropped, or may have dropped, the first answer to the append's idempotency key. This
+     *     attempt changed nothing, and a client does not repeat it
      */
-    record Indeterminate(String message) implements AppendOutcome {
+    record Indeterminate(String message, boolean forgotten) implements AppendOutcome {
+        /** An outcome that a further attempt may settle. */
+        public Indeterminate(String message) {
+            this(message, false);
+        }
+
         public Indeterminate {
             Objects.requireNonNull(message, "message");
         }

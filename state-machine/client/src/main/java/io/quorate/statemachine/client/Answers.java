@@ -44,7 +44,7 @@ final class Answers {
             AppendOutcome outcome = new LeaderDurable(run.epoch(), run.index());
             inFlight.answer(run.firstId(), run.count(), (answered, at) -> same(outcome, address, answered));
         } else if (response instanceof IndeterminateRun run) {
-            AppendOutcome outcome = new Indeterminate(run.message());
+            AppendOutcome outcome = new Indeterminate(run.message(), run.forgotten());
             inFlight.answer(run.firstId(), run.count(), (answered, at) -> same(outcome, address, answered));
         } else if (response instanceof CommittedShort one) {
             AppendOutcome outcome = new Committed(

@@ -42,6 +42,7 @@ import java.util.UUID;
  * rejected       u64 first id, u32 count, u8 reason, text message, u8 hint follows, [u64 epoch, text peer, text address];
  *                for the reason WRONG_SHARD then u8 owner follows, [text shard] (protocol 6)
  * indeterminate  u64 first id, u32 count, text message
+ * forgotten      as indeterminate (protocol 6)
  * results        u64 first id, u64 LSN applied, u32 count, then u32 length and bytes each
  * location       u64 id, text self (empty for none), [16 life,] text leader (empty for none), u64 epoch, u64 LSN applied, u16 peers, then text id,
  *                text address, u8 role each
@@ -64,6 +65,7 @@ public final class ResponseCodec {
     private static final int MULTI_MASTER = 10;
     private static final int GENERATION = 11;
     private static final int REVISION = 12;
+    private static final int FORGOTTEN = 13;
 
     private static final Role[] ROLES = {Role.VOTER, Role.WITNESS, Role.OBSERVER};
 
@@ -97,7 +99,10 @@ public final class ResponseCodec {
         } else if (response instanceof RejectedRun run) {
             encodeRejected(run, out);
         } else if (response instanceof IndeterminateRun run) {
-            out.u8(INDETERMINATE).u64(run.firstId()).i32(run.count()).text16(run.message());
+            out.u8(run.forgotten() ? FORGOTTEN : INDETERMINATE)
+                    .u64(run.firstId())
+                    .i32(run.count())
+                    .text16(run.message());
         } else if (response instanceof CommittedShort shortOf) {
             out.u8(SHORT).u64(shortOf.id()).u64(shortOf.lsn().value());
             encodeResult(shortOf.result(), out);
@@ -175,6 +180,8 @@ public final class ResponseCodec {
                 return decodeRejected(in, in.u64(), in.i32(), RejectReason.ofCode(in.u8()));
             case INDETERMINATE:
                 return new IndeterminateRun(in.u64(), in.i32(), in.text16());
+            case FORGOTTEN:
+                return new IndeterminateRun(in.u64(), in.i32(), in.text16(), true);
             case LOCATION:
                 return decodeLocation(in, Ordering.TOTAL);
             case MULTI_MASTER:

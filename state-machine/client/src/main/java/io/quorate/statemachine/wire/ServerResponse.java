@@ -106,8 +106,16 @@ public sealed interface ServerResponse {
         }
     }
 
-    /** Appends that may or may not be in the log. */
-    record IndeterminateRun(long firstId, int count, String message) implements ServerResponse {
+    /**
+     * Appends that may or may not be in the log.
+     *
+     * @param forgotten as in {@link io.quorate.wal.log.AppendOutcome.Indeterminate}
+     */
+    record IndeterminateRun(long firstId, int count, String message, boolean forgotten) implements ServerResponse {
+        public IndeterminateRun(long firstId, int count, String message) {
+            this(firstId, count, message, false);
+        }
+
         public IndeterminateRun {
             checkRun(firstId, count);
             Objects.requireNonNull(message, "message");

@@ -130,6 +130,17 @@ class ShardCoreTest {
     }
 
     @Test
+    void anAppendWhoseFirstAnswerTheShardHasForgottenIsNotRepeated() {
+        Append append = append("again");
+        openSession(append);
+        Indeterminate forgotten = new Indeterminate("no longer kept", true);
+        answered(A, ready(A), forgotten);
+
+        assertThat(append.outcome()).isEqualTo(forgotten);
+        assertThat(ready(A)).isEmpty();
+    }
+
+    @Test
     void aClientThatNoNodeAdmitsStopsAskingUntilItsNextRequest() {
         Append lost = append("lost");
         Append fresh = append("fresh");

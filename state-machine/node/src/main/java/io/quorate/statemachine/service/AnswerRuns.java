@@ -120,7 +120,7 @@ final class AnswerRuns {
             return rejected(first.id(), count, Optional.of(first.shard()), rejected);
         }
         if (outcome instanceof Indeterminate indeterminate) {
-            return new IndeterminateRun(first.id(), count, indeterminate.message());
+            return new IndeterminateRun(first.id(), count, indeterminate.message(), indeterminate.forgotten());
         }
         throw new AssertionError("unhandled: " + outcome);
     }

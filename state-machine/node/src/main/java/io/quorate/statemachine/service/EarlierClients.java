@@ -2,10 +2,11 @@ package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.RejectReason;
 
-/** Rewrites answers for clients below protocol 6, which would drop the connection at a revision or at {@link RejectReason#WRONG_SHARD}. */
+/** Rewrites answers for clients below protocol 6, which would drop the connection at a revision, a forgotten outcome or {@link RejectReason#WRONG_SHARD}. */
 final class EarlierClients {
     /** Every release reports this reason at once, and its router does not wait for another route. */
     private static final RejectReason FINAL = RejectReason.WRONG_IDENTITY;
@@ -35,6 +36,10 @@ final class EarlierClients {
                     answer.credit(),
                     answer.shard(),
                     new Committed(done.lsn(), done.result(), done.missing()));
+        }
+        if (answer.outcome() instanceof Indeterminate unknown && unknown.forgotten()) {
+            return new Answer.Appended(
+                    answer.id(), answer.credit(), answer.shard(), new Indeterminate(unknown.message()));
         }
         return answer.outcome() instanceof Rejected rejected && rejected.reason() == RejectReason.WRONG_SHARD
                 ? new Answer.Appended(

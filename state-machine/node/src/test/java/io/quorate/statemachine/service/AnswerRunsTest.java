@@ -10,6 +10,7 @@ import io.quorate.statemachine.wire.ServerResponse.RejectedRun;
 import io.quorate.statemachine.wire.ServerResponse.ResultRun;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -56,6 +57,17 @@ class AnswerRunsTest {
                         answers.stream().map(EarlierClients::readable).toList()))
                 .allMatch(response -> response.revisionOffset() == 0)
                 .endsWith(new RejectedRun(5, 1, RejectReason.WRONG_IDENTITY, "elsewhere", Optional.empty()));
+    }
+
+    @Test
+    void anEarlierClientGetsAForgottenOutcomeAsAPlainUnknownOne() {
+        Answer forgotten = new Answer.Appended(1, 1, null, new Indeterminate("gone", true));
+
+        assertThat(ResponseCodec.decode(ResponseCodec.encode(AnswerRuns.fold(List.of(forgotten)))
+                        .joined()))
+                .containsExactly(new ServerResponse.IndeterminateRun(1, 1, "gone", true));
+        assertThat(AnswerRuns.fold(List.of(EarlierClients.readable(forgotten))))
+                .containsExactly(new ServerResponse.IndeterminateRun(1, 1, "gone", false));
     }
 
     @Test

@@ -160,6 +160,11 @@ public final class ReplicaStateMachine {
         return answers.bytes();
     }
 
+    /** Returns true if the shard has ever dropped an idempotency key. */
+    public boolean hasDroppedIdempotencyKeys() {
+        return answers.hasDroppedKeys();
+    }
+
     /** Returns the keys that the shard owns after the last batch applied. */
     public OwnedKeys ownedKeys() {
         return keys.owned();

@@ -9,6 +9,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -17,8 +18,10 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 
 /**
  * The answers to appends with an idempotency key, as rows of {@link Keyspace#SYSTEM}, so that every copy of the state has them and they
@@ -28,8 +31,10 @@ import java.util.Optional;
  * key                           value, big-endian
  * "answers1"                    u64 oldest serial number, u64 next serial number, u64 counted bytes
  * "answers1/k", key digest      u64 serial number
- * "answers1/s", u64 serial      u64 cluster time, u64 LSN, key digest, command digest, u8 refused, result
+ * "answers1/s", u64 serial      u64 cluster time, u64 LSN, key digest, command digest, u8 flags, result
  * </pre>
+ *
+ * <p>Flag 1 marks a refusal. From feature level 10, flag 2 marks a large result: {@link StoredResults} has it, and the row has its digest.
  *
  * <p>The digit is the format's version. The limits decide what is applied, so they belong to feature level 9 and are not settings. After
  * each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread that
@@ -48,6 +53,11 @@ final class StoredAnswers {
     /** What a key counts beside its result. */
     private static final int KEY_BYTES = 128;
 
+    /** From feature level 10, a longer result is stored apart from its key. */
+    private static final int INLINE_BYTES = 256;
+
+    private static final int REFUSED = 1;
+    private static final int APART = 2;
     /** Bounds the work of one entry after an idle day. */
     private static final int EXPIRED_PER_ENTRY = 2;
 
@@ -55,9 +65,10 @@ final class StoredAnswers {
     private static final Bytes BY_KEY = Bytes.utf8("answers1/k");
     private static final Bytes BY_SERIAL = Bytes.utf8("answers1/s");
 
-    private record Answer(long timeMillis, Lsn lsn, Bytes key, Bytes command, ApplyResult result) {
+    /** @param value the result, or its digest if it is stored apart */
+    private record Answer(long timeMillis, Lsn lsn, Bytes key, Bytes command, int flags, Bytes value) {
         long bytes() {
-            return KEY_BYTES + (long) result.value().length();
+            return KEY_BYTES + (long) value.length();
         }
 
         Bytes encode() {
@@ -66,8 +77,8 @@ final class StoredAnswers {
                     .u64(lsn.value())
                     .raw(key)
                     .raw(command)
-                    .flag(result.refused())
-                    .raw(result.value())
+                    .u8(flags)
+                    .raw(value)
                     .toBytes();
         }
 
@@ -78,12 +89,15 @@ final class StoredAnswers {
                     new Lsn(in.u64()),
                     in.raw(IdempotencyKey.DIGEST_BYTES),
                     in.raw(IdempotencyKey.DIGEST_BYTES),
-                    new ApplyResult(in.flag(), in.rest()));
+                    in.u8(),
+                    in.rest());
         }
     }
 
     private final StateStore store;
     private final long maxBytes;
+    private final IntSupplier featureLevel;
+    private final StoredResults results;
     private StateBatch batch;
     private long oldest;
     private long next;
@@ -94,13 +108,20 @@ final class StoredAnswers {
     private long oldestMillis;
 
     StoredAnswers(StateStore store, SystemState system) {
-        this(store, system.followed().isCopying(), MAX_BYTES);
+        this(store, system.followed().isCopying(), MAX_BYTES, () -> system.versions()
+                .current()
+                .featureLevel());
     }
 
-    /** @param partial true while the store holds only part of a primary's state */
-    StoredAnswers(StateStore store, boolean partial, long maxBytes) {
+    /**
+     * @param partial true while the store holds only part of a primary's state
+     * @param maxBytes for the keys, and as much again for the results that are stored apart
+     */
+    StoredAnswers(StateStore store, boolean partial, long maxBytes, IntSupplier featureLevel) {
         this.store = store;
         this.maxBytes = maxBytes;
+        this.featureLevel = featureLevel;
+        this.results = new StoredResults(store, partial, maxBytes);
         store.view(Keyspace.SYSTEM).get(COUNTS).filter(counts -> !partial).ifPresent(counts -> {
             oldest = counts.longAt(0);
             next = counts.longAt(Long.BYTES);
@@ -111,9 +132,11 @@ final class StoredAnswers {
     /** Starts a batch. The store must hold the previous one. */
     void begin(StateBatch following) {
         batch = following;
+        results.begin(following);
     }
 
     void drain() {
+        results.drain();
         if (changed) {
             batch.put(
                     Keyspace.SYSTEM,
@@ -127,6 +150,10 @@ final class StoredAnswers {
         return bytes;
     }
 
+    boolean hasDroppedKeys() {
+        return oldest > 0;
+    }
+
     /** Returns the outcome of a record whose key is known or has no room; empty if the record is to be applied. */
     Optional<AppendOutcome> admit(LogRecord record, long nowMillis) {
         if (record.keyDigest().isEmpty()) {
@@ -138,7 +165,7 @@ final class StoredAnswers {
                 .filter(answer -> nowMillis - answer.timeMillis() < LONGEST_MILLIS);
         if (first.isPresent()) {
             return first.map(answer -> answer.command().equals(IdempotencyKey.digestOf(record.payload()))
-                    ? new Committed(answer.lsn(), answer.result())
+                    ? repeat(answer)
                     : new Rejected(
                             RejectReason.IDEMPOTENCY_KEY_REUSED,
                             "the idempotency key was used for a different write, at LSN " + answer.lsn()));
@@ -151,16 +178,39 @@ final class StoredAnswers {
                                 + maxBytes + " bytes; try again later"));
     }
 
+    private AppendOutcome repeat(Answer first) {
+        boolean refused = (first.flags() & REFUSED) != 0;
+        Optional<Bytes> value = (first.flags() & APART) == 0 ? Optional.of(first.value()) : results.find(first.value());
+        if (value.isPresent()) {
+            return new Committed(first.lsn(), new ApplyResult(refused, value.get()));
+        }
+        return refused
+                ? new Committed(first.lsn(), ApplyResult.refusal("the write was refused; the reason is no longer kept"))
+                : new Indeterminate(
+                        "the write with this idempotency key is entry " + first.lsn()
+                                + " and was not applied again, but its large result is no longer kept",
+                        true);
+    }
+
     /** Drops old answers, and stores that of the entry if it has a key. */
     void applied(LogEntry entry, ApplyResult result) {
         long now = entry.timestampMillis();
         makeRoom(now);
         for (int i = 0; i < EXPIRED_PER_ENTRY; i++) {
             dropOldest(now - LONGEST_MILLIS);
+            results.dropOldest(now - LONGEST_MILLIS);
         }
         Optional<Bytes> key = entry.record().keyDigest();
         if (key.isPresent()) {
-            Answer answer = new Answer(now, entry.lsn(), key.get(), IdempotencyKey.digestOf(entry.payload()), result);
+            boolean apart =
+                    result.value().length() > INLINE_BYTES && featureLevel.getAsInt() >= VersionSupport.OWNERSHIP;
+            Answer answer = new Answer(
+                    now,
+                    entry.lsn(),
+                    key.get(),
+                    IdempotencyKey.digestOf(entry.payload()),
+                    (result.refused() ? REFUSED : 0) | (apart ? APART : 0),
+                    apart ? results.add(result.value(), now) : result.value());
             batch.put(
                     Keyspace.SYSTEM,
                     byKey(key.get()),

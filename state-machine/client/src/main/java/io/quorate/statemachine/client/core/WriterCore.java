@@ -133,6 +133,10 @@ final class WriterCore {
                     order.accepted(append);
                 }
                 succeeded(append, outcome, now);
+            } else if (outcome instanceof Indeterminate unknown && unknown.forgotten()) {
+                if (!append.isDone()) {
+                    end(append, outcome);
+                }
             } else if (outcome instanceof Indeterminate) {
                 append.becomesUncertain();
                 search.doubt(now);

@@ -83,6 +83,7 @@ public final class AppliedState {
     private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
     private volatile long idempotencyBytes;
     private volatile Optional<StoredVersionSteps> versionSteps = Optional.empty();
+    private volatile boolean droppedIdempotencyKeys;
     private volatile Numbering numbering = Numbering.FIRST;
     private volatile OwnedKeys ownedKeys = OwnedKeys.ALL;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
@@ -176,6 +177,10 @@ public final class AppliedState {
 
     public long idempotencyBytes() {
         return idempotencyBytes;
+    }
+
+    public boolean hasDroppedIdempotencyKeys() {
+        return droppedIdempotencyKeys;
     }
 
     /** Returns the numbering of all entries up to {@link #appliedLsn}. */
@@ -383,6 +388,7 @@ public final class AppliedState {
         timers = replica.timers();
         idempotencyBytes = replica.idempotencyBytes();
         versionSteps = Optional.of(replica.versionSteps());
+        droppedIdempotencyKeys = replica.hasDroppedIdempotencyKeys();
         numbering = replica.numbering();
         ownedKeys = replica.ownedKeys();
         facts = next;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.write;
 
+import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.shard.LeaseGate;
@@ -137,7 +138,9 @@ public final class ShardAppends {
             if (outcome instanceof Rejected rejected) {
                 shard.metrics().rejected(rejected.reason());
             }
-            listener.completed(position, lease.checked(outcome));
+            listener.completed(
+                    position,
+                    lease.checked(doubtIfKeyWasDropped(outcome, shard.state().hasDroppedIdempotencyKeys())));
         };
         for (int i = 0; i < records.size(); i++) {
             internal |= records.get(i).kind().isInternal();
@@ -157,6 +160,18 @@ public final class ShardAppends {
                                 .or(lease::refusal)
                                 .or(() -> retention.refusal().filter(limit -> !new ReserveUse(shard).admits(records)))
                                 .or(() -> backPressure));
+    }
+
+    /** A key for which there is no room may be one that was dropped after its write was applied. */
+    static AppendOutcome doubtIfKeyWasDropped(AppendOutcome outcome, boolean hasDroppedKeys) {
+        return outcome instanceof Rejected full
+                        && full.reason() == RejectReason.TOO_MANY_IDEMPOTENCY_KEYS
+                        && hasDroppedKeys
+                ? new Indeterminate(
+                        "this attempt changed nothing, but the shard may have dropped the key of an earlier one: "
+                                + full.message(),
+                        true)
+                : outcome;
     }
 
     /** Refuses appends from now on, and what is queued; or no more than the log says. */
