@@ -22,6 +22,8 @@ import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusEngine.Start;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupListener;
+import io.quorate.wal.engine.GroupVoters;
+import io.quorate.wal.engine.LeaderContact;
 import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
@@ -35,7 +37,9 @@ import io.quorate.wal.recovery.LogSalvage;
 import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -377,6 +381,27 @@ final class PaxosGroup implements ConsensusGroup {
     @Override
     public long configurationNumber() {
         return running.map(open -> open.view().configuration().number()).orElse(0L);
+    }
+
+    /** An idle group sends nothing, so the nodes' pings count: a follower forgets a leader that steps down or closes its group. */
+    @Override
+    public Optional<LeaderContact> leaderContact() {
+        return running.filter(open -> open.stopped().isEmpty())
+                .map(ReplicaRunner::view)
+                .flatMap(view -> view.status() == View.Status.LEADER
+                        ? majoritySilence(view.configuration())
+                        : view.leader()
+                                .filter(leader -> !leader.equals(engine.self()))
+                                .flatMap(engine.network()::silenceOf))
+                .map(silence -> new LeaderContact(silence, engine.node().electionTimeout()));
+    }
+
+    private Optional<Duration> majoritySilence(MemberSet configuration) {
+        Map<PeerId, Duration> silences = new HashMap<>();
+        for (Peer member : configuration.members()) {
+            engine.network().silenceOf(member.id()).ifPresent(silence -> silences.put(member.id(), silence));
+        }
+        return LeaderContact.ofMajority(GroupVoters.among(configuration.members()), silences);
     }
 
     @Override

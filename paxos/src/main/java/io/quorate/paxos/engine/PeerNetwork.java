@@ -38,6 +38,8 @@ final class PeerNetwork {
         private volatile String address;
         /** A message has arrived since the last tick. */
         private volatile boolean spoke;
+        /** When the last packet arrived, by {@link System#nanoTime}; 0 if none has. */
+        private volatile long heardNanos;
 
         /** How often the groups name each address. There are several while only some groups know that the peer has moved. */
         private final NavigableMap<String, Integer> named = new TreeMap<>();
@@ -181,6 +183,16 @@ final class PeerNetwork {
         return Optional.ofNullable(links.get(peer)).map(link -> transport.addressOf(peer, link.address));
     }
 
+    /** Returns the time since a peer's last packet; zero for this node. */
+    Optional<Duration> silenceOf(PeerId peer) {
+        return peer.equals(self)
+                ? Optional.of(Duration.ZERO)
+                : Optional.ofNullable(links.get(peer))
+                        .map(link -> link.heardNanos)
+                        .filter(at -> at != 0)
+                        .map(at -> Duration.ofNanos(System.nanoTime() - at));
+    }
+
     /** Sends a message, or loses it; the core repeats what matters. */
     void send(PeerId to, UUID group, Message message, boolean mayWait) {
         Link link = links.get(to);
@@ -212,6 +224,7 @@ final class PeerNetwork {
             ownAddress = packet.toAddress();
         }
         Link link = link(packet.from(), packet.fromAddress());
+        link.heardNanos = System.nanoTime();
         if (!packet.items().isEmpty() && !link.spoke) {
             link.spoke = true;
         }

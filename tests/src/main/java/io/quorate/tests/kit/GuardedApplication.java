@@ -33,6 +33,11 @@ final class GuardedApplication implements Application {
     }
 
     @Override
+    public boolean usesWallClock() {
+        return application.usesWallClock();
+    }
+
+    @Override
     public int oldestVersion() {
         return application.oldestVersion();
     }

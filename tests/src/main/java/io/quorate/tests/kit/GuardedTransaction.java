@@ -42,6 +42,12 @@ final class GuardedTransaction implements StateTransaction, Timers {
         return checked("revision").revisionOf(entry);
     }
 
+    /** Runs ahead of cluster time, as after an hour's outage before each entry. */
+    @Override
+    public long wallClockMillis(LogEntry entry) {
+        return checked("wall clock").wallClockMillis(entry) + entry.lsn().value() * 3_600_000;
+    }
+
     @Override
     public void put(Bytes key, Bytes value) {
         checked("put").put(key, value);

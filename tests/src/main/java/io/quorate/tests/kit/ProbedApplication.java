@@ -40,6 +40,11 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
     }
 
     @Override
+    public boolean usesWallClock() {
+        return application.usesWallClock();
+    }
+
+    @Override
     public int oldestVersion() {
         return application.oldestVersion();
     }

@@ -131,6 +131,14 @@ public interface ConsensusGroup {
         return 0;
     }
 
+    /**
+     * Returns when this replica last knew that its group had a working leader. The node calls this once a second, also for idle groups,
+     * so it must be cheap and must not count as activity. By default, that is whenever a leader is known.
+     */
+    default Optional<LeaderContact> leaderContact() {
+        return leader().map(known -> new LeaderContact(Duration.ZERO, Duration.ZERO));
+    }
+
     /** Returns true if every change of this group comes with {@link GroupListener#noteActivity}. Other groups are polled while they are idle. */
     default boolean reportsActivity() {
         return false;

@@ -60,6 +60,14 @@ public interface Application {
     }
 
     /**
+     * Whether {@link #apply} calls {@link ApplyContext#wallClockMillis}. A leader then logs its clock before a command whenever that has
+     * moved against cluster time, which takes an LSN. Any thread may call this.
+     */
+    default boolean usesWallClock() {
+        return false;
+    }
+
+    /**
      * Whether a command can only make the state smaller. A leader takes such commands while its disk is below the reserve. Any thread may
      * call this, with any bytes; an exception counts as false.
      */

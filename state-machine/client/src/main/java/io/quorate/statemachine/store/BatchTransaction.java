@@ -24,6 +24,7 @@ public final class BatchTransaction implements StateTransaction {
     private final IntSupplier applyVersion;
     private final List<Undo> undo = new ArrayList<>();
     private Timers timers = StateTransaction.super.timers();
+    private ToLongFunction<LogEntry> wallClock = StateTransaction.super::wallClockMillis;
     private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
 
     /** Ranges in which the batch has a change for every key of the base. Only an exclusive transaction can keep them between scans. */
@@ -71,6 +72,16 @@ public final class BatchTransaction implements StateTransaction {
     @Override
     public long revisionOf(LogEntry entry) {
         return revisions.applyAsLong(entry);
+    }
+
+    /** Sets what {@link #wallClockMillis} returns. */
+    public void useWallClock(ToLongFunction<LogEntry> ofShard) {
+        wallClock = ofShard;
+    }
+
+    @Override
+    public long wallClockMillis(LogEntry entry) {
+        return wallClock.applyAsLong(entry);
     }
 
     /** Keeps what was written so far: a later {@link #rollback} goes back to here. */

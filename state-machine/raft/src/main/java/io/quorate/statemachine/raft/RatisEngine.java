@@ -331,7 +331,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public byte[] heartbeat(byte[] message) {
-        return new HeartbeatReceiver(config.cluster(), this::server).take(message);
+        return new HeartbeatReceiver(config.cluster(), this::server, sync::leaderHeard).take(message);
     }
 
     @Override

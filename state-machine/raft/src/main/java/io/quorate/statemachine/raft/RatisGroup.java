@@ -32,6 +32,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupVoters;
+import io.quorate.wal.engine.LeaderContact;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.log.Membership;
@@ -387,6 +388,13 @@ final class RatisGroup implements ConsensusGroup {
     @Override
     public void campaign() {
         campaign.first();
+    }
+
+    @Override
+    public Optional<LeaderContact> leaderContact() {
+        Optional<Duration> since =
+                status() == Status.LEADER ? view.majoritySilence() : node.sync().leaderSilence(id);
+        return since.map(heard -> new LeaderContact(heard, node.times().longest()));
     }
 
     @Override

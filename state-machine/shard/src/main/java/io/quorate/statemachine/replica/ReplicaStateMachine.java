@@ -31,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 
@@ -72,6 +73,7 @@ public final class ReplicaStateMachine {
     private StoredOutcomes entryOutcomes;
     private StoredTimers timers;
     private StoredAnswers answers;
+    private StoredWallClock wallClock;
     private StoredOwnedKeys keys;
     private StoredVersionSteps versionSteps;
 
@@ -123,6 +125,7 @@ public final class ReplicaStateMachine {
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         timers = new StoredTimers(store, system);
         sequencer.checkTimersWith(timers::isPending);
+        wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
         keys = new StoredOwnedKeys(store, system, application);
@@ -142,6 +145,7 @@ public final class ReplicaStateMachine {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useTimers(timers);
+        transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
         keys.begin(batch, transaction);
     }
@@ -163,6 +167,11 @@ public final class ReplicaStateMachine {
     /** Returns true if the shard has ever dropped an idempotency key. */
     public boolean hasDroppedIdempotencyKeys() {
         return answers.hasDroppedKeys();
+    }
+
+    /** Returns wall-clock time less cluster time at the last reading in the log, if there is one. */
+    public OptionalLong wallClockOffsetMillis() {
+        return wallClock.offsetMillis();
     }
 
     /** Returns the keys that the shard owns after the last batch applied. */
@@ -333,6 +342,7 @@ public final class ReplicaStateMachine {
 
     private void placed(LogEntry entry) {
         timers.placed(entry);
+        wallClock.placed(entry);
         keys.placed(entry);
         if (entry.kind() != EntryKind.USER) {
             StoredArchiveMark.update(entry, system, store, batch);
@@ -442,6 +452,7 @@ public final class ReplicaStateMachine {
         StoredSessions.drain(sessions, batch);
         timers.drain(batch);
         answers.drain();
+        wallClock.drain(batch);
         StoredSystem.drain(system, batch);
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         chain.ifPresent(kept -> kept.drain(position.index(), batch));

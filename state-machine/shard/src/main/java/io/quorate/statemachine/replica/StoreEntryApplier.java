@@ -46,6 +46,7 @@ public final class StoreEntryApplier implements EntryApplier {
     private final SystemState system;
     private final StoredTimers timers;
     private final StoredAnswers answers;
+    private final StoredWallClock wallClock;
     private final StoredOwnedKeys keys;
     private final BatchSequencer sequencer;
     private Position position;
@@ -71,6 +72,7 @@ public final class StoreEntryApplier implements EntryApplier {
         this.system = StoredSystem.load(store, application, LogBeginning.of(first));
         this.timers = new StoredTimers(store, system);
         this.answers = new StoredAnswers(store, system);
+        this.wallClock = new StoredWallClock(store, system);
         this.sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         this.keys = new StoredOwnedKeys(store, system, application);
         sequencer.ownKeysWith(keys::objection, keys::apply);
@@ -119,18 +121,21 @@ public final class StoreEntryApplier implements EntryApplier {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useTimers(timers);
+        transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
         keys.begin(batch, transaction);
         List<ApplyResult> results = new ArrayList<>(fresh.size());
         for (LogEntry entry : fresh) {
             results.add(sequencer.replay(entry, user -> applyUser(user, transaction)));
             timers.placed(entry);
+            wallClock.placed(entry);
             keys.placed(entry);
             gate.enter(entry);
         }
         StoredSessions.drain(sessions, batch);
         timers.drain(batch);
         answers.drain();
+        wallClock.drain(batch);
         StoredSystem.drain(system, batch);
         batch.put(Keyspace.SYSTEM, CHECKSUMS_KEY, gate.encodeLatest(STORED_CHECKSUMS));
         Position reached =

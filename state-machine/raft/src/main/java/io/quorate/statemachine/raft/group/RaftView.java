@@ -8,9 +8,12 @@ import io.quorate.topology.Role;
 import io.quorate.topology.quorum.VoterSets;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.engine.GroupVoters;
+import io.quorate.wal.engine.LeaderContact;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +23,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -184,6 +188,23 @@ public final class RaftView implements GroupView {
                 .filter(follower -> follower.getOutstandingOp() == 0)
                 .map(follower -> follower.getLeaderInfo().getLastRpcElapsedTimeMs())
                 .orElse(0L);
+    }
+
+    /** On a leader, returns the time within which a majority has answered. */
+    public Optional<Duration> majoritySilence() {
+        return open().flatMap(division -> {
+            Map<RaftPeerId, Peer> members = known(division).peers();
+            Map<PeerId, Duration> silences = new HashMap<>();
+            for (ServerRpcProto follower :
+                    division.getInfo().getRoleInfoProto().getLeaderInfo().getFollowerInfoList()) {
+                Peer peer = members.get(RaftPeerId.valueOf(follower.getId().getId()));
+                if (peer != null) {
+                    silences.put(peer.id(), Duration.ofMillis(follower.getLastRpcElapsedTimeMs()));
+                }
+            }
+            silences.put(self(), Duration.ZERO);
+            return known(division).members().flatMap(voters -> LeaderContact.ofMajority(voters, silences));
+        });
     }
 
     public List<Peer> peers() {

@@ -6,6 +6,7 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
@@ -15,8 +16,11 @@ import org.apache.ratis.server.RaftServer;
 public final class HeartbeatReceiver {
     private final ClusterId cluster;
     private final Supplier<RaftServer> server;
+    private final Consumer<RaftGroupId> heard;
 
-    public HeartbeatReceiver(ClusterId cluster, Supplier<RaftServer> server) {
+    /** @param heard is told each group that takes a heartbeat */
+    public HeartbeatReceiver(ClusterId cluster, Supplier<RaftServer> server, Consumer<RaftGroupId> heard) {
+        this.heard = heard;
         this.cluster = cluster;
         this.server = server;
     }
@@ -31,7 +35,11 @@ public final class HeartbeatReceiver {
         BitSet taken = new BitSet();
         if (heartbeat.cluster().equals(cluster)) {
             for (int i = 0; i < heartbeat.groups().size(); i++) {
-                taken.set(i, take(heartbeat.groups().get(i)));
+                Led led = heartbeat.groups().get(i);
+                if (take(led)) {
+                    taken.set(i);
+                    heard.accept(RaftGroupId.valueOf(led.group()));
+                }
             }
         }
         return HeartbeatMessage.encodeAnswer(taken);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
@@ -67,6 +68,9 @@ public final class RaftSync {
 
     /** The highest index, by group, that a leader has told of as committed, also while this peer lacks the entries. */
     private final Map<ByteString, LongAccumulator> heard = new ConcurrentHashMap<>();
+
+    /** When a leader's last message to each group arrived, by {@link System#nanoTime}. */
+    private final Map<ByteString, Long> ledAt = new ConcurrentHashMap<>();
 
     private final Map<RaftGroupId, PeerMemory> memories = new ConcurrentHashMap<>();
     private final DirectorySync directorySync;
@@ -153,7 +157,19 @@ public final class RaftSync {
         LongAccumulator highest = heard.get(request.getRaftGroupId().getId());
         if (highest != null) {
             highest.accumulate(committed);
+            ledAt.put(request.getRaftGroupId().getId(), System.nanoTime());
         }
+    }
+
+    /** Notes that a group has taken a shared heartbeat. */
+    public void leaderHeard(RaftGroupId groupId) {
+        ledAt.put(groupId.toByteString(), System.nanoTime());
+    }
+
+    /** Returns the time since a leader's last message. Ratis' own figure does not serve, because each pre-vote resets it. */
+    public Optional<Duration> leaderSilence(RaftGroupId groupId) {
+        return Optional.ofNullable(ledAt.get(groupId.toByteString()))
+                .map(at -> Duration.ofNanos(System.nanoTime() - at));
     }
 
     /**
@@ -202,6 +218,7 @@ public final class RaftSync {
     public void unregister(RaftGroupId groupId) {
         groups.put(groupId.toByteString(), Optional.empty());
         heard.remove(groupId.toByteString());
+        ledAt.remove(groupId.toByteString());
     }
 
     /** @throws SyncFailedException if the reply must not leave */

@@ -38,6 +38,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -84,6 +85,7 @@ public final class AppliedState {
     private volatile long idempotencyBytes;
     private volatile Optional<StoredVersionSteps> versionSteps = Optional.empty();
     private volatile boolean droppedIdempotencyKeys;
+    private volatile OptionalLong wallClockOffsetMillis = OptionalLong.empty();
     private volatile Numbering numbering = Numbering.FIRST;
     private volatile OwnedKeys ownedKeys = OwnedKeys.ALL;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
@@ -181,6 +183,16 @@ public final class AppliedState {
 
     public boolean hasDroppedIdempotencyKeys() {
         return droppedIdempotencyKeys;
+    }
+
+    /** As {@link Application#usesWallClock}. */
+    public boolean usesWallClock() {
+        return application.usesWallClock();
+    }
+
+    /** As {@link ReplicaStateMachine#wallClockOffsetMillis}. */
+    public OptionalLong wallClockOffsetMillis() {
+        return wallClockOffsetMillis;
     }
 
     /** Returns the numbering of all entries up to {@link #appliedLsn}. */
@@ -389,6 +401,7 @@ public final class AppliedState {
         idempotencyBytes = replica.idempotencyBytes();
         versionSteps = Optional.of(replica.versionSteps());
         droppedIdempotencyKeys = replica.hasDroppedIdempotencyKeys();
+        wallClockOffsetMillis = replica.wallClockOffsetMillis();
         numbering = replica.numbering();
         ownedKeys = replica.ownedKeys();
         facts = next;

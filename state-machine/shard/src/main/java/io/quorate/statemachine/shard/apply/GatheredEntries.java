@@ -91,6 +91,7 @@ final class GatheredEntries {
         }
         int length = entry.payload().length();
         List<AppendOutcome> outcomes = state.apply(entry.epoch(), entry.index(), entries, length);
+        listener.reached(entry.index(), state.clusterTimeMillis());
         kept.applied(entry.index(), length);
         unanswered.add(new Applied(submitted, outcomes, entry.epoch(), entry.index()));
         bytes += length;

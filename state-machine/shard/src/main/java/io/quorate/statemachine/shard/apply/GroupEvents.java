@@ -13,6 +13,9 @@ public interface GroupEvents {
     /** A batch was applied and is in the store, whoever submitted it. */
     default void applied(long nanos) {}
 
+    /** The state has reached a cluster time, by a batch or by opening a checkpoint. The store may not have that batch yet. */
+    default void reached(long index, long clusterTimeMillis) {}
+
     /** This replica leads and has applied what earlier leaders committed. */
     void leaderReady();
 

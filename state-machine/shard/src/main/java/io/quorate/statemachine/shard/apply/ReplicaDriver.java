@@ -110,6 +110,7 @@ public final class ReplicaDriver implements GroupListener {
         opened.ifPresent(at -> {
             gathered.clear();
             kept.opened(at.index());
+            events.reached(at.index(), at.clusterTimeMillis());
             stored.accept(at);
             log.info("[{}] opened at lsn {} index {}", name, at.lsn(), at.index());
         });

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
  * <pre>
  * data directory
  *   shards/NAME.shard      what is served here ({@link ShardFile})
+ *   IDLE                   the idle time of each shard ({@link IdleTimeFile})
  *   shards/GROUP.marks     entries of it that are held or skipped ({@link io.quorate.statemachine.shard.apply.EntryMarks})
  *   shards/GROUP.applied   the newest applied batch; GROUP.differs marks a disputed state ({@link ReplicaComparisons})
  *   shards/NAME.damaged    why a replica awaits its repair; NAME.aside: why it is being set aside ({@link DamageRecords})
@@ -91,6 +92,10 @@ final class HostDirectory {
 
     Path recovery() {
         return shardFiles.resolve("RECOVERY");
+    }
+
+    Path idleTimes() {
+        return root.resolve("IDLE");
     }
 
     Path marks(UUID group) {

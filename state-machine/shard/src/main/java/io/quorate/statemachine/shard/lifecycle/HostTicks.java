@@ -3,13 +3,22 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.peer.IdleReading;
+import io.quorate.statemachine.shard.write.ShardTime;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The periodic work for a node's replicas. It runs on the node's timer thread, and must not block. */
 final class HostTicks {
+    private static final Logger log = LoggerFactory.getLogger(HostTicks.class);
+
     /** The interval at which logs and applications are checked for progress. */
     private static final long WATCH_SECONDS = 1;
 
@@ -18,6 +27,9 @@ final class HostTicks {
 
     /** A tick visits every active shard, so ticks are at least this far apart for each: 250 ms with a thousand shards. */
     private static final long TICK_NANOS_PER_SHARD = 250_000;
+
+    /** The most replicas that ask their members for the idle time in one check. */
+    private static final int QUESTIONS_PER_WATCH = 200;
 
     private final ShardHost host;
     private final ShardLives lives;
@@ -76,6 +88,7 @@ final class HostTicks {
     }
 
     private void watch() {
+        countIdleTime();
         host.comparisons().tick();
         host.damaged().tick();
         long revision = host.addresses().revision();
@@ -91,6 +104,24 @@ final class HostTicks {
         if (closingStores.isDone()) {
             closingStores = CompletableFuture.runAsync(
                     host.idleStores()::closeUnused, host.executors().background());
+        }
+    }
+
+    /** Visits the idle replicas too, but does not wake them. */
+    private void countIdleTime() {
+        Map<UUID, IdleReading> readings = new HashMap<>();
+        int questions = 0;
+        for (ServedReplicas.Served hosted : lives.served().all()) {
+            ShardTime time = hosted.shard().time();
+            try {
+                questions += time.check(questions < QUESTIONS_PER_WATCH) ? 1 : 0;
+            } catch (RuntimeException e) {
+                log.debug("a replica that is being closed counts no time", e);
+            }
+            readings.put(hosted.shard().descriptor().groupId(), time.reading());
+        }
+        if (host.idleTimes().update(readings) && !disk.isFull()) {
+            host.executors().background().execute(host.idleTimes()::write);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
+import io.quorate.statemachine.shard.peer.IdleReading;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.wal.log.LogEntry;
@@ -40,6 +41,10 @@ record PeerService(
         }
         if (call.operation() == PeerMessage.Operation.VERSIONS) {
             return CompletableFuture.completedFuture(PeerCalls.encode(shard.support()));
+        }
+        if (call.operation() == PeerMessage.Operation.IDLE_TIME) {
+            IdleReading idle = shard.time().reading();
+            return CompletableFuture.completedFuture(new long[] {idle.index(), idle.loggedMillis(), idle.idleMillis()});
         }
         if (call.operation() == PeerMessage.Operation.EXCESS) {
             return CompletableFuture.supplyAsync(

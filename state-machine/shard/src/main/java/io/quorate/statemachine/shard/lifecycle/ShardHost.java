@@ -69,6 +69,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final DiskGuard disk;
     private final HostSpace space;
     private final IdleStores idleStores;
+    private final IdleTimeFile idleTimes;
     private final PreloadTable preloads;
     private final ShardLives lives;
     private final SoleProcess alone;
@@ -91,6 +92,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.transport = new EngineTransport(settings.cluster(), settings.connect());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
         this.idleStores = new IdleStores(disk::isFull);
+        this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
                         settings.self(),
@@ -186,6 +188,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         ServedReplicas.Served served = new ReplicaAssembly(
                         settings, directory, nodeContext(), idleStores, damaged.deferred())
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
+        idleTimes.find(id).ifPresent(served.shard().time()::offer);
         served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
         comparisons.attach(served.shard(), served.driver(), served.shard().group());
         return served;
@@ -402,6 +405,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return directory;
     }
 
+    IdleTimeFile idleTimes() {
+        return idleTimes;
+    }
+
     SoleProcess soleProcess() {
         return alone;
     }
@@ -456,6 +463,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
             closeEngines();
         } finally {
             lives.served().all().forEach(hosted -> hosted.shard().abandon());
+            idleTimes.close();
             comparisons.close();
             preloads.close();
             peers.close();

@@ -31,6 +31,7 @@ import io.quorate.statemachine.shard.standby.ReplicaFencing;
 import io.quorate.statemachine.shard.write.KeyDropping;
 import io.quorate.statemachine.shard.write.RetentionLimit;
 import io.quorate.statemachine.shard.write.ShardAppends;
+import io.quorate.statemachine.shard.write.ShardTime;
 import io.quorate.statemachine.shard.write.SystemAppends;
 import io.quorate.statemachine.shard.write.TimerFiring;
 import io.quorate.statemachine.shard.write.VersionAgreement;
@@ -303,6 +304,15 @@ final class ShardReplica implements HostedShard, GroupEvents {
     public void applied(long nanos) {
         activity().note();
         metrics.applied(nanos);
+    }
+
+    @Override
+    public void reached(long index, long clusterTimeMillis) {
+        time().reached(index, clusterTimeMillis);
+    }
+
+    ShardTime time() {
+        return appends.time();
     }
 
     @Override

@@ -23,6 +23,11 @@ record BoundApplication(Application application, OwnStateStore store) implements
     }
 
     @Override
+    public boolean usesWallClock() {
+        return application.usesWallClock();
+    }
+
+    @Override
     public int oldestVersion() {
         return application.oldestVersion();
     }

@@ -158,6 +158,12 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
         return call(peer, PeerMessage.Operation.EXCESS, group, -1).thenApply(answer -> answer[0]);
     }
 
+    @Override
+    public CompletableFuture<IdleReading> idleTime(Peer peer, UUID group) {
+        return call(peer, PeerMessage.Operation.IDLE_TIME, group, -1)
+                .thenApply(answer -> new IdleReading(answer[0], answer[1], answer[2]));
+    }
+
     /** Builds before the operation answered it as any other failure, with its text. */
     private static boolean isUnknown(Throwable failure) {
         Status status = Status.fromThrowable(failure);

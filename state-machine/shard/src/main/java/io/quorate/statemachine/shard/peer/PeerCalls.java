@@ -54,6 +54,11 @@ public interface PeerCalls {
         return CompletableFuture.completedFuture(0L);
     }
 
+    /** Asks a member for the idle time that it has counted. Releases up to 0.3 do not know the question. */
+    default CompletableFuture<IdleReading> idleTime(Peer peer, UUID group) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("idle time is not exchanged"));
+    }
+
     /** The answer to {@link #versions}: each range as its oldest in the upper and its newest in the lower half of a number. */
     static long[] encode(VersionSupport support) {
         return new long[] {pack(support.featureLevels()), pack(support.applyVersions()), 0};

@@ -28,7 +28,9 @@ public final class PeerMessage {
         /** The same, from the beginning of the segment on that has the LSN. */
         SEGMENT,
         /** Answered by the size of a retained log that crowds the disk, or 0. */
-        EXCESS
+        EXCESS,
+        /** Answered by an {@link IdleReading}. */
+        IDLE_TIME
     }
 
     /** A question. */

@@ -27,6 +27,11 @@ record RecordingApplication(Application application, SalvageLines lines, Set<Lsn
     }
 
     @Override
+    public boolean usesWallClock() {
+        return application.usesWallClock();
+    }
+
+    @Override
     public int oldestVersion() {
         return application.oldestVersion();
     }

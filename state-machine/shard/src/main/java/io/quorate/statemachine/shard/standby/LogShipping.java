@@ -162,7 +162,7 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public long clockBehindMillis() {
-        return appends.clock().behindMillis(shard.epoch());
+        return appends.time().behindMillis(shard.epoch());
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorate.statemachine.shard.write;
 import java.util.function.LongSupplier;
 
 /**
- * Cluster time: the last committed one plus this leader's monotonic elapsed time since it began to lead. No jump of a wall clock
+ * Cluster time: where this leader found it, plus its monotonic elapsed time since it began to lead. No jump of a wall clock
  * moves it, and it stands still without a leader. Only the first leader of a shard's life looks at its wall clock, to begin
  * somewhere. Thread-safe.
  */
@@ -15,7 +15,7 @@ public final class ClusterClock {
     private long baseMillis;
     private long baseNanos;
 
-    /** @param committedMillis cluster time of the last batch applied here, 0 before the first */
+    /** @param committedMillis where a new term begins; 0 before the first batch */
     public ClusterClock(LongSupplier committedMillis, LongSupplier nanoTime, LongSupplier wallMillis) {
         this.committedMillis = committedMillis;
         this.nanoTime = nanoTime;
@@ -33,12 +33,17 @@ public final class ClusterClock {
         return baseMillis + (nanoTime.getAsLong() - baseNanos) / 1_000_000;
     }
 
+    /** Returns true if a term has its starting point. */
+    synchronized boolean runsIn(long currentTerm) {
+        return term == currentTerm;
+    }
+
     /** Continues from the last committed time, as at the start of a term. */
     synchronized void restart() {
         term = -1;
     }
 
-    /** Wall time less cluster time; that grows until the first batch of a term. */
+    /** Wall time less cluster time; that may change until the first batch of a term. */
     public synchronized long behindMillis(long currentTerm) {
         return wallMillis.getAsLong() - (currentTerm == term ? now(term) : committedMillis.getAsLong());
     }

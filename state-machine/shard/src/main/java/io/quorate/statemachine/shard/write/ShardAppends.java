@@ -1,8 +1,8 @@
 package io.quorate.statemachine.shard.write;
 
-import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.statemachine.host.AppendListener;
 import io.quorate.statemachine.replica.KvOwnership;
+import io.quorate.statemachine.replica.StoredWallClock;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.ShardContext;
@@ -13,6 +13,7 @@ import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
@@ -51,7 +52,7 @@ public final class ShardAppends {
     private volatile boolean becomesStandby;
     private volatile Optional<Rejected> backPressure = Optional.empty();
     private final AwaitedStandbys standbys;
-    private final ClusterClock clock;
+    private final ShardTime time;
     private final LeaseGate lease;
     private final RetentionLimit retention;
 
@@ -67,13 +68,10 @@ public final class ShardAppends {
                 shard.descriptor().shard(),
                 () -> shard.state().facts().standing().guard(),
                 System::nanoTime);
-        this.clock = new ClusterClock(
-                () -> shard.state().clusterTimeMillis(),
-                System::nanoTime,
-                shard.node().wallClock()::millis);
+        this.time = new ShardTime(shard, () -> batcher().pump());
         this.batcher = new RaftBatcher(
                 node.limits(),
-                shard::mayAppend,
+                () -> shard.mayAppend() && time.isReady(),
                 this::stamp,
                 this::submit,
                 node.executors().submissions());
@@ -87,8 +85,8 @@ public final class ShardAppends {
         return lease;
     }
 
-    public ClusterClock clock() {
-        return clock;
+    public ShardTime time() {
+        return time;
     }
 
     /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
@@ -143,7 +141,7 @@ public final class ShardAppends {
                     lease.checked(doubtIfKeyWasDropped(outcome, shard.state().hasDroppedIdempotencyKeys())));
         };
         for (int i = 0; i < records.size(); i++) {
-            internal |= records.get(i).kind().isInternal();
+            internal |= records.get(i).kind().isInternal() || StoredWallClock.isReading(records.get(i));
             appends.add(new PendingAppend(records.get(i), concern, deadline, counted, i));
         }
         if (concern instanceof WriteConcern.Quorum || concern.equals(WriteConcern.ALL)) {
@@ -304,9 +302,11 @@ public final class ShardAppends {
             throw new GroupClosedException(shard.descriptor().groupId().toString());
         }
         if (mustFollowPrimaryTime(records)) {
-            clock.restart();
+            time.restartAtLastBatch();
         }
-        return new EntryBatch(shard.descriptor().cluster(), shard.descriptor().generation(), clock.now(epoch), records);
+        long now = time.now(epoch);
+        return new EntryBatch(
+                shard.descriptor().cluster(), shard.descriptor().generation(), now, time.withWallClock(records, now));
     }
 
     /**
@@ -365,14 +365,17 @@ public final class ShardAppends {
     /** On the applying thread, once a batch of ours is committed, applied and readable. */
     public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {
         List<ConcernWaiter.Wide> wide = new ArrayList<>(0);
-        for (int i = 0; i < outcomes.size(); i++) {
-            PendingAppend append = batch.appends().get(i);
+        time.majorityAnswered();
+        int first =
+                outcomes.size() - batch.appends().size(); // A reading of the wall clock may come before the appends.
+        for (int i = Math.max(0, first); i < outcomes.size(); i++) {
+            PendingAppend append = batch.appends().get(i - first);
             boolean more =
                     append.concern() instanceof WriteConcern.All || append.concern() instanceof WriteConcern.Quorum;
             AppendOutcome numbered = withRevision(outcomes.get(i));
             if (more && numbered instanceof Committed committed) {
-                PendingAppend first = append.answeredBy(outcome -> standbys.answer(append, outcome));
-                wide.add(new ConcernWaiter.Wide(first, committed));
+                PendingAppend relay = append.answeredBy(outcome -> standbys.answer(append, outcome));
+                wide.add(new ConcernWaiter.Wide(relay, committed));
             } else {
                 standbys.answer(append, numbered);
             }
@@ -403,6 +406,7 @@ public final class ShardAppends {
 
     /** This replica has become ready to lead. */
     public void leaderReady() {
+        time.majorityAnswered();
         current = true;
         nextChange.getAndSet(new CompletableFuture<>()).complete(null);
         retention.checkSoon();

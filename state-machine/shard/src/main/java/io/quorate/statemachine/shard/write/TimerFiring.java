@@ -25,8 +25,8 @@ import java.util.function.Supplier;
  * Appends the commands of due timers on the leader, one round at a time. It may append one twice, because replicas ignore the record of a
  * timer that is no longer pending.
  *
- * <p>A new leader continues cluster time from the last entry. While timers are pending, an idle leader therefore logs the time now and
- * then, so that a failover does not start their delays again. Thread-safe.
+ * <p>A promoted standby and a restored shard continue cluster time from the last entry. While timers are pending, an idle leader therefore
+ * logs the time now and then, so that their delays do not start again. Thread-safe.
  */
 public final class TimerFiring {
     private static final SliceLimits ROUND = new SliceLimits(1024, 1 << 20);
@@ -60,14 +60,14 @@ public final class TimerFiring {
     public void tick(long nowNanos) {
         StoredTimers.Summary timers = shard.state().timers();
         Optional<FencingToken> token = timers.pending() == 0 ? Optional.empty() : leadership.get();
-        if (token.isEmpty()) {
+        if (token.isEmpty() || !appends.time().isReady()) {
             problem = Optional.empty();
             return;
         }
         long logged = shard.state().clusterTimeMillis();
-        long now = appends.clock().now(shard.epoch());
+        long now = appends.time().now(shard.epoch());
         if (now < logged) { // A standby was promoted while it applied later entries.
-            appends.clock().restart();
+            appends.time().restart();
         }
         long idle =
                 Math.max(SHORTEST_IDLE_MILLIS, Math.min(LONGEST_IDLE_MILLIS, (timers.nextDueMillis() - logged) / 10));
