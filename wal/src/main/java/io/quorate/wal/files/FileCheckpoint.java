@@ -113,6 +113,11 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
     }
 
     public void readRows(RowSink sink) throws IOException {
+        readRows(directory, sink);
+    }
+
+    /** Reads the rows of a checkpoint without verifying it. */
+    public static void readRows(Path directory, RowSink sink) throws IOException {
         try (DataInputStream in = new DataInputStream(new BufferedInputStream(
                 new FileInputStream(directory.resolve(ROWS).toFile()), 1 << 16))) {
             for (int keyspace = in.readUnsignedByte(); keyspace != END; keyspace = in.readUnsignedByte()) {

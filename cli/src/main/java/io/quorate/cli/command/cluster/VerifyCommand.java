@@ -63,7 +63,7 @@ public final class VerifyCommand extends OnCluster implements Callable<Integer> 
                     "%n  %-10s %-13s %s",
                     replica.node(),
                     replica.result().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                    replica.sha256().isEmpty()
+                    replica.sha256().isEmpty() || !replica.detail().isEmpty()
                             ? replica.detail()
                             : "lsn " + replica.lsn() + ", " + Amount.of(replica.keys(), "key", "keys") + ", digest "
                                     + replica.sha256().substring(0, DIGEST_DIGITS)));

@@ -311,6 +311,9 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     /** A snapshot was received and is about to take the place of the checkpoints. */
     @Override
     public void pause() {
+        if (state.keepsOwnState()) {
+            refuseIfUnreadable();
+        }
         try {
             durability.install().beforePublish();
         } catch (IOException e) {
@@ -324,6 +327,15 @@ class RatisStateMachineAdapter extends BaseStateMachine {
                 getLifeCycle().transition(LifeCycle.State.PAUSED);
             }
         });
+    }
+
+    /** This is the last moment to refuse a snapshot: afterwards, Ratis deletes the checkpoints and the log. */
+    private void refuseIfUnreadable() {
+        try {
+            durability.install().checkReceived(driver::refuseIfUnreadable);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
+        }
     }
 
     @Override

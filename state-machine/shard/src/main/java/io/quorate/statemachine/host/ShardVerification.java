@@ -14,7 +14,7 @@ public record ShardVerification(String shard, List<Replica> replicas) {
     public enum Result {
         /** It has the state of the majority, or of all others that were compared. */
         EQUAL,
-        /** It could not be compared. */
+        /** It could not be read, or its own state's digest differs only from those of other builds. */
         NOT_COMPARED,
         /** The states differ, and no majority tells which is right. The replica still serves. */
         DISPUTED,
@@ -29,7 +29,7 @@ public record ShardVerification(String shard, List<Replica> replicas) {
      * @param lsn where it was read; in a gossip shard, the number of writes applied; 0 if it was not read
      * @param keys the number of keys that were read
      * @param sha256 the digest of the application's keys and values; empty if it was not read
-     * @param detail why it was not read; otherwise empty
+     * @param detail why it was not read or not compared; otherwise empty
      */
     public record Replica(String node, Result result, long lsn, long keys, String sha256, String detail) {}
 

@@ -94,6 +94,13 @@ public final class StateCopy {
         return system.get(StoredVersions.KEY).map(LogVersions::decode);
     }
 
+    /** Returns the versions of a state, if this is the row that holds them. */
+    public static Optional<LogVersions> versionsIn(int keyspace, Bytes key, Bytes value) {
+        return Optional.of(value)
+                .filter(row -> keyspace == Keyspace.SYSTEM.ordinal() && key.equals(StoredVersions.KEY))
+                .map(LogVersions::decode);
+    }
+
     /** Returns the rows of a state that comes from no log. */
     public static StateBatch firstRows(LogVersions versions) {
         StateBatch rows = new StateBatch();

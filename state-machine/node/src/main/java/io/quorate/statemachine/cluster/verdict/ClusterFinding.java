@@ -29,7 +29,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         CRITICAL,
         /** The cluster is degraded. */
         WARNING,
-        /** The health monitor's opinion, which lags behind events, or a reader's problem. It does not affect the exit code of {@code status}. */
+        /** The health monitor's opinion, which lags behind events, a reader's problem, or a hint. It does not affect the exit code of {@code status}. */
         NOTICE;
 
         @Override
@@ -74,6 +74,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
         SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
         SLOT_INVALIDATED(Severity.NOTICE, "Drop the slot, and start its reader from a copy of the state."),
+        COMPARISON_SUSPENDED(Severity.NOTICE, "Give the state a read view, or run 'quorate verify' at a quiet time."),
         NODE_SUSPECT(Severity.NOTICE, "If it lasts, check the node's disk and network."),
         REPLICA_SUSPECT(Severity.NOTICE, "If it lasts, read the node's log.");
 

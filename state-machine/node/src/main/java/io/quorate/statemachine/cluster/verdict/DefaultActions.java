@@ -34,7 +34,7 @@ final class DefaultActions {
                         INSPECT,
                         run("standby", "arbiter", "remove", shard));
             case REPLICA_BEHIND, SHARD_AT_RISK -> List.of(WAIT);
-            case ACCESS_FILE_REJECTED, REPLICA_UNOPENED -> List.of(INSPECT);
+            case ACCESS_FILE_REJECTED, REPLICA_UNOPENED, COMPARISON_SUSPENDED -> List.of(INSPECT);
             default -> List.of(WAIT, INSPECT);
         };
     }

@@ -136,6 +136,7 @@ public final class NodeOperations implements AdminHandler {
         serveReplicas(preloads);
         serveLogs(shippers);
         LineageOperations.addTo(this, node);
+        status().report(() -> VerifyOperations.findings(node));
     }
 
     private void serveMetadata() {

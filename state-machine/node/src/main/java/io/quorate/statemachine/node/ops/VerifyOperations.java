@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.service.AdminException;
@@ -49,6 +50,21 @@ public final class VerifyOperations {
             Thread.currentThread().interrupt();
             throw new AdminException("FAILED", "the node is stopping", e);
         }
+    }
+
+    /** Reports the replicas that take no part in background comparisons. */
+    static List<ClusterFinding> findings(LocalNode node) {
+        String name = node.identity().node().value();
+        return node.host().stream()
+                .flatMap(host -> new TreeMap<>(host.comparisons().suspended()).entrySet().stream())
+                .map(slow -> new ClusterFinding(
+                        ClusterFinding.Code.COMPARISON_SUSPENDED,
+                        name,
+                        slow.getKey().value(),
+                        slow.getKey() + " on " + name
+                                + " is not compared in the background, because its digest made writes wait for "
+                                + slow.getValue().toMillis() + " ms"))
+                .toList();
     }
 
     /** Compares all shards that the metadata lists, apart from those that are being created or removed. */

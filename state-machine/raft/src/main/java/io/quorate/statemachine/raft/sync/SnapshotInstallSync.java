@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,6 +103,40 @@ public final class SnapshotInstallSync {
         if (Files.isDirectory(temporary)) {
             DurableFiles.syncTree(temporary);
         }
+        syncedBytes.clear();
+        receivedBytes = 0;
+    }
+
+    /** Decides whether a received checkpoint may be installed. */
+    public interface Check {
+        void accept(Path checkpoint) throws IOException;
+    }
+
+    /** Checks the checkpoint whose last chunk has just arrived. One that fails is deleted, because Ratis would keep each attempt. */
+    public void checkReceived(Check check) throws IOException {
+        if (!Files.isDirectory(temporary)) {
+            return;
+        }
+        Optional<Path> newest;
+        try (Stream<Path> found = Files.find(
+                temporary,
+                2,
+                (path, attributes) -> attributes.isDirectory()
+                        && temporary.equals(path.getParent().getParent()))) {
+            newest = found.max(Comparator.comparingLong(path -> path.toFile().lastModified()));
+        }
+        if (newest.isPresent()) {
+            try {
+                check.accept(newest.get());
+            } catch (IOException | RuntimeException e) {
+                discard(newest.get().getParent());
+                throw e;
+            }
+        }
+    }
+
+    private synchronized void discard(Path received) throws IOException {
+        DurableFiles.deleteTree(received);
         syncedBytes.clear();
         receivedBytes = 0;
     }

@@ -11,7 +11,9 @@ import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredChain;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredVersionSteps;
+import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.shard.own.OwnStores;
+import io.quorate.statemachine.shard.own.UnreadableSaveException;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
@@ -173,6 +175,18 @@ public final class AppliedState {
         }
     }
 
+    /** As {@link OwnStores#checkOpens}, if the application keeps its own state. Any thread may call this. */
+    void checkOpens(Path checkpoint) throws UnreadableSaveException, IOException {
+        if (stores instanceof OwnStores own) {
+            Path scratch = checkpoint.resolveSibling(checkpoint.getFileName() + ".trial");
+            try {
+                own.checkOpens(scratch, checkpoint);
+            } finally {
+                DurableFiles.deleteTree(scratch);
+            }
+        }
+    }
+
     public StoredTimers.Summary timers() {
         return timers;
     }
@@ -239,9 +253,10 @@ public final class AppliedState {
      * Opens the newest checkpoint, or an empty state; in place of what was open. Says where it begins.
      *
      * @param letGo asked again and again while queries still read from what is open: true leaves everything as it was
+     * @param orHalt true if a save that this build cannot open makes the state {@link #unusable}, and false if it is an error
      * @return empty if it was left
      */
-    Optional<Position> open(BooleanSupplier letGo) throws IOException {
+    Optional<Position> open(BooleanSupplier letGo, boolean orHalt) throws IOException {
         if (!use.beginReplacing(letGo)) {
             return Optional.empty();
         }
@@ -249,7 +264,9 @@ public final class AppliedState {
         try {
             closeStore();
             Optional<StateCheckpoint> newest = checkpoints.newest();
-            store = manager.apply(stores.open(live, newest.map(StateCheckpoint::directory)));
+            Optional<Path> saved = newest.map(StateCheckpoint::directory);
+            store = manager.apply(
+                    stores instanceof OwnStores own ? own.open(live, saved, orHalt) : stores.open(live, saved));
             replica = new ReplicaStateMachine(
                     store,
                     OwnStores.bind(application, store),
@@ -296,6 +313,9 @@ public final class AppliedState {
             replica.checkSkips();
         } catch (UnsupportedVersionException | SkippedEntryAppliedException e) {
             why = Optional.of(e);
+        }
+        if (why.isEmpty() && store instanceof OwnStateStore own) {
+            why = own.unopened();
         }
         reader.refuseBecause(why.map(Throwable::getMessage));
         return why;

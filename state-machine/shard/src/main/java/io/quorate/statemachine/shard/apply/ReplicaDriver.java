@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.apply;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.own.UnreadableSaveException;
 import io.quorate.statemachine.store.Position;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.GroupListener;
@@ -96,7 +97,7 @@ public final class ReplicaDriver implements GroupListener {
         gathered = new GatheredEntries(state, kept, applied, events, storedUpTo, System::nanoTime);
         state.wasAppliedBefore(applied.appliedBefore());
         state.journal().letGoWhen(this::isClosing);
-        openState(() -> false);
+        openState(() -> false, true);
         haltsAsUnusable();
         running = true;
     }
@@ -105,8 +106,8 @@ public final class ReplicaDriver implements GroupListener {
         return health.isClosing() || ledger.isClosing();
     }
 
-    private boolean openState(BooleanSupplier abandon) throws IOException {
-        Optional<Position> opened = state.open(abandon);
+    private boolean openState(BooleanSupplier abandon, boolean orHalt) throws IOException {
+        Optional<Position> opened = state.open(abandon, orHalt);
         opened.ifPresent(at -> {
             gathered.clear();
             kept.opened(at.index());
@@ -229,6 +230,28 @@ public final class ReplicaDriver implements GroupListener {
     @Override
     public void verify(StateCheckpoint received) throws IOException {
         state.verify(received.directory());
+        refuseIfUnreadable(received.directory());
+    }
+
+    /**
+     * Halts the replica if this build cannot open a received save. The replica keeps its state and its log, and continues after a restart
+     * with another build, or once it is sent a save that it can open. Any thread may call this.
+     *
+     * @throws IOException if the checkpoint must not be installed
+     */
+    public void refuseIfUnreadable(Path checkpoint) throws IOException {
+        try {
+            state.checkOpens(checkpoint);
+        } catch (UnreadableSaveException e) {
+            IOException refusal = new IOException("a received checkpoint cannot be opened: " + e.getMessage(), e);
+            if (!health.isParked()) {
+                log.error("[{}] halted: {}", name, refusal.getMessage(), e);
+            }
+            health.park(
+                    new Lsn(state.appliedLsn().value()), state.appliedIndex().value() + 1, refusal);
+            events.parked();
+            throw refusal;
+        }
     }
 
     @Override
@@ -245,7 +268,7 @@ public final class ReplicaDriver implements GroupListener {
             throw e;
         }
         try {
-            finishInstall(() -> {});
+            finishInstall(() -> {}, false);
         } catch (IOException | RuntimeException e) {
             giveBack(received, e);
             haltWithoutState(before, e);
@@ -307,7 +330,12 @@ public final class ReplicaDriver implements GroupListener {
      * @param opened runs before the replica is declared halted or healed
      */
     public void finishInstall(Runnable opened) throws IOException {
-        boolean unusable = openState(this::isClosing) ? haltsAsUnusable() : haltsAsClosing();
+        finishInstall(opened, true);
+    }
+
+    /** @param irrevocable true if the earlier checkpoints are gone, so that the replica must keep this one even if it cannot open it */
+    private void finishInstall(Runnable opened, boolean irrevocable) throws IOException {
+        boolean unusable = openState(this::isClosing, irrevocable) ? haltsAsUnusable() : haltsAsClosing();
         opened.run();
         running = true;
         if (unusable) {

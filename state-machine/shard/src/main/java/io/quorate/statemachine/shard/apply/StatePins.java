@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.shard.own.OwnSnapshot;
 import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
@@ -23,6 +24,9 @@ public final class StatePins {
 
     private final List<Pin> pins = new ArrayList<>();
     private Optional<StateStore> store = Optional.empty();
+
+    /** Stays true while the store is replaced. */
+    private volatile boolean keepsOwnState;
 
     /** The lowest index for which a pin waits. */
     private volatile long wanted = Long.MAX_VALUE;
@@ -47,6 +51,11 @@ public final class StatePins {
 
         /** Scans the application's keys, and calls {@code pause} without any lock after each slice, with the slice's bytes. */
         public void scan(Bytes from, Optional<Bytes> to, BiPredicate<Bytes, Bytes> visitor, LongConsumer pause) {
+            if (snapshot.orElse(null)
+                    instanceof OwnSnapshot own) { // Its digest may take long, and outlasts a close safely.
+                own.view(Keyspace.USER).scan(from, to, visitor::test);
+                return;
+            }
             Optional<Bytes> next = Optional.of(from);
             while (next.isPresent()) {
                 Slice slice = new Slice(visitor);
@@ -98,6 +107,16 @@ public final class StatePins {
 
     public synchronized void opened(StateStore open) {
         store = Optional.of(open);
+        keepsOwnState = open instanceof OwnStateStore;
+    }
+
+    public boolean keepsOwnState() {
+        return keepsOwnState;
+    }
+
+    /** Returns the open store, if it has an application's own state. */
+    public synchronized Optional<OwnStateStore> ownState() {
+        return store.filter(OwnStateStore.class::isInstance).map(OwnStateStore.class::cast);
     }
 
     /** Closes all pins. Must be called before the store is closed. */
@@ -143,7 +162,7 @@ public final class StatePins {
     private synchronized void takeDue() {
         for (Pin pin : pins) {
             if (pin.snapshot.isEmpty() && pin.index <= index()) {
-                pin.snapshot = Optional.of(OwnStateStore.toCompare(open()));
+                pin.snapshot = OwnStateStore.tryToCompare(open());
             }
         }
         updateWanted();

@@ -31,8 +31,12 @@ record CompareCalls(PeerId self, PeerTransport transport) {
         POLL,
         /** Begins to read the pinned state; a flag says whether slowly. */
         SCAN,
-        /** Ends the comparison, with the digests of all replicas that were read. */
-        FINISH
+        /** Ends the comparison, with the digests of all replicas that the recipient may be compared with. */
+        FINISH,
+        /** Asks which build computes the digests of an own state. It has only the group, and gets a text. Release 0.3 lacks this kind and the next. */
+        BUILD,
+        /** As {@link #PIN}, followed by the build that the coordinator expects, and a flag that says whether it runs in the background. */
+        PIN_OWN
     }
 
     record Request(PeerId sender, Kind kind, Bytes body) {}

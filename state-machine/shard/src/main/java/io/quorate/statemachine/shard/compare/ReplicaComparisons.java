@@ -16,6 +16,7 @@ import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
@@ -24,9 +25,11 @@ import io.quorate.wal.log.LogStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -156,6 +159,20 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
      */
     public CompletableFuture<Optional<LogChain>> chainOf(UUID group, Peer peer, Optional<LogChain> ifUnsupported) {
         return logs.askChain(group, peer, ifUnsupported);
+    }
+
+    /** Returns the shards that are not compared in the background any more, each with the time for which its digest held writes. */
+    public Map<ShardId, Duration> suspended() {
+        Map<ShardId, Duration> found = new HashMap<>();
+        for (ComparedReplica replica : replicas.values()) {
+            if (replica.pins.keepsOwnState()) {
+                replica.pins
+                        .ownState()
+                        .flatMap(own -> own.backoff().suspendedBy())
+                        .ifPresent(took -> found.put(replica.name(), took));
+            }
+        }
+        return found;
     }
 
     /** @deprecated use the kind of {@link io.quorate.wal.log.LogStatus#problem} */

@@ -43,9 +43,11 @@ final class StateComparison {
     private final CompareCalls calls;
     private final ComparedReplica replica;
     private final boolean throttled;
+    private final boolean ownState;
     private final CountDownLatch closed;
     private final Map<Peer, ScanState> active = new HashMap<>();
     private final Map<Peer, Integer> missed = new HashMap<>();
+    private final Map<PeerId, String> builds = new HashMap<>();
     private final List<Replica> results = new ArrayList<>();
     private volatile String progress = "waiting for the replicas to reach one position";
 
@@ -54,6 +56,7 @@ final class StateComparison {
         this.calls = calls;
         this.replica = replica;
         this.throttled = throttled;
+        this.ownState = replica.pins.keepsOwnState();
     }
 
     String progress() {
@@ -71,6 +74,7 @@ final class StateComparison {
                 members.stream().filter(peer -> peer.role().holdsData()).toList();
         holders.forEach(peer -> active.put(peer, ScanState.failed("")));
         int needed = Math.min(2, holders.size());
+        learnBuilds(holders);
         align();
         if (active.size() >= needed) {
             scan();
@@ -88,29 +92,50 @@ final class StateComparison {
             return run(false);
         }
         finish(holders, digests);
-        Optional<String> majority = Verdicts.majorityDigest(members, digests);
         active.forEach((peer, state) -> {
             MultiMasterGroup.Fingerprint own = state.digest().orElseThrow();
-            Result result = majority.map(most -> most.equals(own.sha256()) ? Result.EQUAL : Result.DIFFERENT)
-                    .orElse(Set.copyOf(digests.values()).size() == 1 ? Result.EQUAL : Result.DISPUTED);
-            results.add(new Replica(peer.id().node().value(), result, own.applied(), own.keys(), own.sha256(), ""));
+            Result result = Verdicts.resultOf(peer.id(), members, digests, builds);
+            String detail = result == Result.NOT_COMPARED
+                    ? "its digest differs only from those of other builds, which may hash the same state differently; it runs "
+                            + Optional.ofNullable(builds.get(peer.id()))
+                                    .map(build -> "the build with " + build)
+                                    .orElse("an unknown build")
+                            + ". Repeat this when all replicas run the same build"
+                    : "";
+            results.add(new Replica(peer.id().node().value(), result, own.applied(), own.keys(), own.sha256(), detail));
         });
         return new ShardVerification(replica.name().value(), results);
+    }
+
+    /** Quorate hashes keys and values itself, in the same way under any build. */
+    private void learnBuilds(List<Peer> holders) {
+        Map<PeerId, CompletableFuture<Optional<String>>> asked = new HashMap<>();
+        for (Peer peer : holders) {
+            asked.put(
+                    peer.id(),
+                    ownState
+                            ? calls.call(peer.id(), peer.address(), Kind.BUILD, new Encoder().uuid(replica.group))
+                                    .handle((build, failure) ->
+                                            Optional.ofNullable(build).map(Bytes::utf8))
+                            : CompletableFuture.completedFuture(Optional.of("")));
+        }
+        asked.forEach((peer, answer) -> answer.join().ifPresent(build -> builds.put(peer, build)));
     }
 
     /** Leaves only replicas that have pinned the same position. */
     private void align() throws InterruptedException {
         long began = System.nanoTime();
         long lead = 0;
-        ask(Kind.PIN, pinAt(-1));
-        while (aligned().size() < active.size()
-                && System.nanoTime() - began < (aligned().size() > 1 ? 1 : 2) * ALIGN_NANOS) {
-            pause(throttled ? SLOW_POLL_MILLIS : POLL_MILLIS);
+        pin(ownState ? Long.MAX_VALUE : -1);
+        while (aligned().size() < active.size() && isInTime(began)) {
+            long before = furthest();
+            pause(throttled && !ownState ? SLOW_POLL_MILLIS : POLL_MILLIS);
             ask(Kind.POLL, body());
-            long target = furthest() + lead;
-            ask(Kind.PIN, pinAt(target));
+            // Each attempt may cost an own state a digest, so the first one already allows for the rate of writes.
+            long target = furthest() + lead + (ownState ? 2 * (furthest() - before) : 0);
+            pin(target);
             long overshoot = furthest() - target;
-            for (int i = 0; i < POLLS_PER_ATTEMPT && anyLacks(ScanState::position); i++) {
+            for (int i = 0; anyLacks(ScanState::position) && isWorthWaiting(i, target, began); i++) {
                 pause(POLL_MILLIS);
                 ask(Kind.POLL, body());
             }
@@ -126,6 +151,22 @@ final class StateComparison {
                                 : "it lags, and did not reach the others' position in time");
             }
         }
+    }
+
+    private boolean isInTime(long beganNanos) {
+        return System.nanoTime() - beganNanos < (aligned().size() > 1 ? 1 : 2) * ALIGN_NANOS;
+    }
+
+    /** An own state that has passed the target pins nothing. Once one has reached it, the others will, and get all the time there is. */
+    private boolean isWorthWaiting(int polls, long target, long beganNanos) {
+        if (!ownState) {
+            return polls < POLLS_PER_ATTEMPT;
+        }
+        boolean passed =
+                active.values().stream().anyMatch(state -> state.position().isEmpty() && state.index() > target);
+        return aligned().isEmpty()
+                ? !passed && polls < POLLS_PER_ATTEMPT
+                : (!passed || polls == 0) && isInTime(beganNanos);
     }
 
     private long furthest() {
@@ -160,9 +201,10 @@ final class StateComparison {
     }
 
     private void finish(List<Peer> holders, Map<PeerId, String> digests) throws InterruptedException {
-        Encoder body = body().list(List.copyOf(digests.keySet()), (out, peer) -> out.text(peer.toString())
-                .text(digests.get(peer)));
         for (Peer peer : holders) {
+            Map<PeerId, String> comparable = Verdicts.comparableWith(peer.id(), digests, builds);
+            Encoder body = body().list(List.copyOf(comparable.keySet()), (out, other) -> out.text(other.toString())
+                    .text(comparable.get(other)));
             for (int i = 0; i < MAX_MISSED_POLLS; i++) {
                 CompletableFuture<Bytes> told = calls.call(peer.id(), peer.address(), Kind.FINISH, body);
                 if (!active.containsKey(peer)
@@ -174,8 +216,17 @@ final class StateComparison {
         }
     }
 
-    private Encoder pinAt(long index) {
-        return body().text(replica.name().value()).number(index);
+    private void pin(long index) throws InterruptedException {
+        ask(Kind.PIN, peer -> {
+            Encoder body = body().text(replica.name().value()).number(index);
+            return ownState && builds.containsKey(peer.id())
+                    ? calls.call(
+                            peer.id(),
+                            peer.address(),
+                            Kind.PIN_OWN,
+                            body.text(builds.get(peer.id())).flag(throttled))
+                    : calls.call(peer.id(), peer.address(), Kind.PIN, body);
+        });
     }
 
     private Encoder body() {
@@ -183,10 +234,12 @@ final class StateComparison {
     }
 
     private void ask(Kind kind, Encoder body) throws InterruptedException {
+        ask(kind, peer -> calls.call(peer.id(), peer.address(), kind, body));
+    }
+
+    private void ask(Kind kind, Function<Peer, CompletableFuture<Bytes>> call) throws InterruptedException {
         Map<Peer, CompletableFuture<ScanState>> asked = new HashMap<>();
-        active.keySet()
-                .forEach(peer -> asked.put(
-                        peer, calls.call(peer.id(), peer.address(), kind, body).thenApply(ScanState::decode)));
+        active.keySet().forEach(peer -> asked.put(peer, call.apply(peer).thenApply(ScanState::decode)));
         for (Peer peer : asked.keySet()) {
             try {
                 ScanState state = asked.get(peer).get();

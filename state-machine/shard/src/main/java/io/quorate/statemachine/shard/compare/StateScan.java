@@ -27,6 +27,9 @@ final class StateScan {
 
     final ComparedReplica replica;
 
+    /** False if the coordinator may send digests of other builds, which prove nothing about this replica. */
+    final boolean mayJudge;
+
     private final StatePins.Pin pin;
     private final AtomicLong readBytes = new AtomicLong();
     private volatile Optional<MultiMasterGroup.Fingerprint> digest = Optional.empty();
@@ -35,21 +38,22 @@ final class StateScan {
     private volatile long askedAtNanos = System.nanoTime();
     private long workingSinceNanos;
 
-    StateScan(ComparedReplica replica, long index) {
+    StateScan(ComparedReplica replica, long index, boolean mayJudge) {
         this.replica = replica;
+        this.mayJudge = mayJudge;
         this.pin = replica.pins.at(replica.multiMaster.isPresent() ? -1 : index);
     }
 
     ScanState state() {
         askedAtNanos = System.nanoTime();
         boolean ordered = replica.multiMaster.isEmpty();
+        long index = ordered && failure.isEmpty() ? replica.pins.index() : -1;
         position = position.or(() -> pin.position()
                 .map(at -> ordered
                         ? new Encoder().number(at.index()).toBytes()
                         : CheckpointedStore.viewOf(pin, bytes -> {}).position().orElse(Bytes.EMPTY)));
         return failure.map(ScanState::failed)
-                .orElseGet(() ->
-                        new ScanState("", ordered ? replica.pins.index() : -1, position, readBytes.get(), digest));
+                .orElseGet(() -> new ScanState("", index, position, readBytes.get(), digest));
     }
 
     boolean isAbandoned() {

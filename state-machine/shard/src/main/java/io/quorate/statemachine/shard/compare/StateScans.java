@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.shard.apply.StateReader;
+import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.Peer;
@@ -40,30 +41,44 @@ final class StateScans {
     Bytes answer(CompareCalls.Request request) {
         try {
             return Decoder.decode(
-                            "a step of a comparison",
-                            request.body(),
-                            in -> step(request.kind(), in.uuid(), in.uuid(), in))
-                    .encode();
+                    "a step of a comparison",
+                    request.body(),
+                    in -> request.kind() == CompareCalls.Kind.BUILD
+                            ? build(in.uuid())
+                            : step(request.kind(), in.uuid(), in.uuid(), in).encode());
         } catch (ReadUnavailableException | StateStoreException | UncheckedIOException e) {
             return ScanState.failed(e.getMessage()).encode();
         }
     }
 
+    private Bytes build(UUID group) {
+        return Bytes.utf8(Optional.ofNullable(replicas.get(group))
+                .flatMap(replica -> replica.pins.ownState())
+                .map(OwnStateStore::build)
+                .orElse(""));
+    }
+
     private ScanState step(CompareCalls.Kind kind, UUID group, UUID id, Decoder in) {
-        if (kind == CompareCalls.Kind.PIN) {
+        if (kind == CompareCalls.Kind.PIN || kind == CompareCalls.Kind.PIN_OWN) {
             Optional.ofNullable(scans.remove(id)).ifPresent(StateScan::close);
             if (scans.size() >= MAX_SCANS) {
                 throw StateReader.unavailable("its node takes part in " + MAX_SCANS + " comparisons already");
             }
             String shard = in.text();
             long index = in.number();
+            Optional<String> build = kind == CompareCalls.Kind.PIN ? Optional.empty() : Optional.of(in.text());
+            boolean background = build.isPresent() && in.flag();
             ComparedReplica replica = replicas.get(group);
             Optional<ReplicaProblem> obstacle =
                     replica != null && replica.isServed() ? replica.health.failure() : Optional.of(absence(shard));
             if (obstacle.isPresent()) {
                 return ScanState.failed(obstacle.get());
             }
-            scans.put(id, new StateScan(replica, index));
+            scans.put(
+                    id,
+                    replica.pins.keepsOwnState()
+                            ? pinOwn(replica, index, build, background)
+                            : new StateScan(replica, index, true));
         }
         StateScan scan = scans.get(id);
         if (scan == null) {
@@ -80,6 +95,25 @@ final class StateScans {
                             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue)));
         }
         return scan.state();
+    }
+
+    /** @param build empty if the coordinator runs release 0.3, which takes any two digests for comparable */
+    private static StateScan pinOwn(ComparedReplica replica, long index, Optional<String> build, boolean background) {
+        OwnStateStore own = replica.pins.ownState().orElseThrow(() -> StateReader.unavailable("its state is closed"));
+        if (build.isEmpty() && own.isAheadOfItsShard()) {
+            throw StateReader.unavailable(
+                    "its application is newer than the shard's apply version, and the node that compares"
+                            + " runs a release that cannot tell builds apart");
+        }
+        if (build.isPresent() && !build.get().equals(own.build())) {
+            throw StateReader.unavailable("it was reopened meanwhile");
+        }
+        if (background && !own.backoff().allows(System.nanoTime())) {
+            throw StateReader.unavailable("its last digest made writes wait too long");
+        }
+        // A digest at a later position than the others' would make writes wait for nothing.
+        boolean missed = index >= 0 && replica.pins.index() > index;
+        return new StateScan(replica, missed ? Long.MAX_VALUE : index, build.isPresent());
     }
 
     private ReplicaProblem absence(String shard) {
@@ -101,7 +135,7 @@ final class StateScans {
                 .map(Peer::id)
                 .toList();
         digests.keySet().retainAll(holders);
-        if (!digests.containsKey(host.self()) || !replica.isServed()) {
+        if (!scan.mayJudge || !digests.containsKey(host.self()) || !replica.isServed()) {
             return;
         }
         Optional<String> majority = Verdicts.majorityDigest(members, digests);

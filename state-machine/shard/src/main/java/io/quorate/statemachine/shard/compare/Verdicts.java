@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.statemachine.host.ShardVerification.Result;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.util.Collection;
@@ -32,6 +33,37 @@ final class Verdicts {
                 .filter(same -> 2 * same.getValue().size() > digests.size() && areMajority(members, same.getValue()))
                 .map(Map.Entry::getKey)
                 .findAny();
+    }
+
+    /**
+     * Returns the digests that say something about a replica: those that some replica of its own build has computed. Any other digest may
+     * be the same state, hashed by another build.
+     *
+     * @param builds lacks the replicas whose build is unknown, each of which counts as a build of its own
+     */
+    static Map<PeerId, String> comparableWith(PeerId replica, Map<PeerId, String> digests, Map<PeerId, String> builds) {
+        Set<String> ofItsBuild = digests.keySet().stream()
+                .filter(peer -> peer.equals(replica)
+                        || builds.containsKey(peer) && builds.get(peer).equals(builds.get(replica)))
+                .map(digests::get)
+                .collect(Collectors.toSet());
+        return digests.keySet().stream()
+                .filter(peer -> ofItsBuild.contains(digests.get(peer)))
+                .collect(Collectors.toMap(peer -> peer, digests::get));
+    }
+
+    /** Returns what a comparison has found about a replica that was read. */
+    static Result resultOf(
+            PeerId replica, List<Peer> members, Map<PeerId, String> digests, Map<PeerId, String> builds) {
+        Map<PeerId, String> comparable = comparableWith(replica, digests, builds);
+        Optional<String> majority = majorityDigest(members, comparable);
+        if (majority.isPresent()) {
+            return majority.get().equals(digests.get(replica)) ? Result.EQUAL : Result.DIFFERENT;
+        }
+        if (Set.copyOf(comparable.values()).size() > 1) {
+            return Result.DISPUTED;
+        }
+        return comparable.size() == digests.size() ? Result.EQUAL : Result.NOT_COMPARED;
     }
 
     private static boolean areMajority(List<Peer> members, Set<PeerId> peers) {

@@ -1,9 +1,12 @@
 package io.quorate.statemachine.shard.own;
 
+import static io.quorate.statemachine.shard.own.OwnStateLock.call;
+import static io.quorate.statemachine.shard.own.OwnStateLock.keepInterrupt;
+import static io.quorate.statemachine.shard.own.OwnStateLock.unavailable;
+
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.concurrent.DaemonThreads;
-import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
@@ -25,14 +28,10 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogVersions;
-import io.quorate.wal.log.ReadUnavailableException;
-import io.quorate.wal.log.RejectReason;
-import io.quorate.wal.log.UnsupportedVersionException;
-import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -41,11 +40,8 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -62,34 +58,39 @@ public final class OwnStateStore implements StateStore, ExternalState {
     private static final Logger log = LoggerFactory.getLogger(OwnStateStore.class);
     private static final Bytes DIGEST_KEY = Bytes.utf8("digest");
 
-    /** Readers share their threads with other shards, so they give up on a long save. */
-    private static final long LOCK_SECONDS = 2;
-
     private record Cut(StateSnapshot rows, OwnState.Saver saver) {}
 
     private final StateStore rows;
     private final StatefulApplication application;
     private final ShardId shard;
-    private final int firstVersion;
+    private final OwnStores stores;
     private final Path live;
     private final ImmutableFiles immutable;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
-    private final SharedUse use = new SharedUse();
+    private final OwnStateLock lock;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Held for a whole save, and taken before the lock. */
     private final Object saving = new Object();
 
+    private final DigestBackoff backoff = new DigestBackoff();
+
+    /** Why the application has no state here; then only the rows can be used. */
+    private final Optional<RuntimeException> unopened;
+
+    /** Guards {@link #changing}, so that a comparison can claim a position without waiting for the lock. */
+    private final Object claiming = new Object();
+
+    private boolean changing;
+    private volatile String build = "";
+    private volatile int applyVersion;
+
     /** The fields from here on are guarded by the lock. */
     private Instance instance;
 
-    private int applyVersion;
+    private ReadPoint point;
 
-    private Optional<String> unusable = Optional.empty();
-    private Optional<Bytes> digest = Optional.empty();
-
-    /** The states that a copy has replaced. They hold no entry, and a save may still be reading them. */
-    private final List<Instance> replaced = new ArrayList<>();
+    /** The current state, and those that a copy has replaced. A save or a view may still be reading them. */
+    private final List<Instance> instances = new ArrayList<>();
 
     private record Instance(OwnState state, Path directory) {}
 
@@ -97,23 +98,52 @@ public final class OwnStateStore implements StateStore, ExternalState {
         void fill(Path directory) throws IOException;
     }
 
-    OwnStateStore(StateStore rows, OwnStores stores, Path live, Optional<FileCheckpoint> saved) {
+    /** @param orHalt true if a save that this build cannot open is to be reported by {@link #unopened} instead of an exception */
+    OwnStateStore(StateStore rows, OwnStores stores, Path live, Optional<FileCheckpoint> saved, boolean orHalt) {
         this.rows = rows;
+        this.stores = stores;
         this.application = stores.application();
         this.shard = stores.shard();
-        this.firstVersion = stores.firstVersion();
+        this.lock = new OwnStateLock(shard);
         this.live = live.toAbsolutePath();
         this.immutable = new ImmutableFiles(application::isImmutable);
-        int version = storedVersion().orElse(firstVersion);
-        if (saved.isPresent() && !isPartial()) {
-            open(version, directory -> saved.get().restore(directory, immutable));
-        } else { // An empty state has no format. Whether the replica may apply entries is checked elsewhere.
-            open(Math.max(application.oldestVersion(), Math.min(application.version(), version)), directory -> {});
+        Optional<RuntimeException> failure = Optional.empty();
+        try {
+            open(saved.filter(files -> !isPartial()).map(files -> directory -> files.restore(directory, immutable)));
+            point = new ReadPoint(shard, instance.state(), backoff);
+        } catch (StateStoreException e) {
+            if (!orHalt || !UnreadableSaveException.isCauseOf(e)) {
+                throw e;
+            }
+            failure = Optional.of(e);
         }
+        this.unopened = failure;
+        failure.map(Throwable::getMessage).ifPresent(lock::markUnusable);
     }
 
-    private Optional<Integer> storedVersion() {
-        return StateCopy.versionsOf(rows.view(Keyspace.SYSTEM)).map(LogVersions::applyVersion);
+    /** Returns why the application could not open its save, if it could not. */
+    public Optional<RuntimeException> unopened() {
+        return unopened;
+    }
+
+    /** Names the build that computes the digests. */
+    public String build() {
+        return build;
+    }
+
+    public DigestBackoff backoff() {
+        return backoff;
+    }
+
+    /** Returns true if this build has a newer apply version than the shard uses, as in the middle of a rolling deploy. */
+    public boolean isAheadOfItsShard() {
+        return application.version() > applyVersion;
+    }
+
+    private int storedVersion() {
+        return StateCopy.versionsOf(rows.view(Keyspace.SYSTEM))
+                .map(LogVersions::applyVersion)
+                .orElse(stores.firstVersion());
     }
 
     /** In the middle of a copy, the rows may have another version than the saved files, which the copy replaces anyway. */
@@ -123,22 +153,29 @@ public final class OwnStateStore implements StateStore, ExternalState {
         }
     }
 
-    private void open(int version, Filler filler) {
-        if (version < application.oldestVersion() || version > application.version()) {
-            throw new UnsupportedVersionException(
-                    "the save is of apply version " + version + ", but this replica supports apply versions "
-                            + new VersionRange(application.oldestVersion(), application.version())
-                            + "; start it with a build that has this version");
-        }
+    /** An empty state has no format, so it opens under any version. Whether the replica may apply entries is checked elsewhere. */
+    private void open(Optional<Filler> save) {
+        int version = save.isPresent()
+                ? storedVersion()
+                : Math.max(application.oldestVersion(), Math.min(application.version(), storedVersion()));
         Path directory = scratch("own-");
         try {
-            filler.fill(Files.createDirectories(directory));
-            instance = new Instance(OwnStores.openState(application, shard, directory, version), directory);
-            applyVersion = version;
+            Files.createDirectories(directory);
+            if (save.isPresent()) {
+                save.get().fill(directory);
+            }
+            instance = new Instance(
+                    save.isPresent()
+                            ? stores.openSave(directory, version)
+                            : OwnStores.openState(application, shard, directory, version),
+                    directory);
         } catch (Exception | Error e) {
             delete(directory);
             throw failed("open", e);
         }
+        instances.add(instance);
+        applyVersion = version;
+        build = StateBuild.of(application, instance.state());
     }
 
     /** No name is used twice, so an instance that hangs past its close cannot write into its successor's files. */
@@ -148,16 +185,23 @@ public final class OwnStateStore implements StateStore, ExternalState {
 
     @Override
     public <T> T change(Supplier<T> change) {
-        lock.writeLock().lock();
-        return thenUnlock(lock.writeLock(), () -> {
-            digest = Optional.empty();
+        return lock.alone(() -> {
+            synchronized (claiming) {
+                changing = true;
+            }
             try {
+                point.end();
                 return change.get();
             } catch (RuntimeException | Error e) {
-                unusable = Optional.of("the state of shard " + shard
+                lock.markUnusable("the state of shard " + shard
                         + " may hold part of a batch, and is not used until the replica is reopened: "
                         + e.getMessage());
                 throw e;
+            } finally {
+                synchronized (claiming) {
+                    point = new ReadPoint(shard, instance.state(), backoff);
+                    changing = false;
+                }
             }
         });
     }
@@ -193,9 +237,7 @@ public final class OwnStateStore implements StateStore, ExternalState {
             used.delete(Keyspace.USER, key);
             return content.get(key);
         };
-        Instance old = instance;
-        open(storedVersion().orElse(firstVersion), directory -> FileRows.assemble(files, take, directory));
-        replaced.add(old);
+        open(Optional.of(directory -> FileRows.assemble(files, take, directory)));
         rows.write(used, rows.position());
     }
 
@@ -204,48 +246,73 @@ public final class OwnStateStore implements StateStore, ExternalState {
         return query(query, () -> {});
     }
 
-    /** The same, after a check that runs while the state cannot change. */
+    /** The same, after a check that runs while the state cannot change. A query on a view holds the lock only for that check. */
     public QueryResult query(Bytes query, Runnable check) {
-        return promptly(lock.readLock(), () -> {
-            check.run();
-            return new QueryResult(rows.position().lsn(), instance.state().query(query));
-        });
+        return lock.inUse(() -> lock.shared(() -> begin(query, check)).call());
+    }
+
+    private Callable<QueryResult> begin(Bytes query, Runnable check) throws Exception {
+        check.run();
+        Lsn lsn = rows.position().lsn();
+        Callable<Bytes> answer = point.query(query);
+        return () -> new QueryResult(lsn, answer.call());
     }
 
     public Optional<Bytes> digest() {
-        return promptly(lock.writeLock(), () -> instance.state().digest());
+        return lock.tryAlone(() -> instance.state().digest()).orElseThrow(lock::busy);
     }
 
     /** Returns a snapshot to compare. For an own state, its one user row is the digest, and reading that fails if it is unknown. */
     public static StateSnapshot toCompare(StateStore store) {
-        return store instanceof OwnStateStore own ? own.withDigest() : store.snapshot();
+        return store instanceof OwnStateStore own
+                ? own.lock.shared(() -> own.claim().orElseThrow())
+                : store.snapshot();
     }
 
-    private StateSnapshot withDigest() {
+    /** The same without waiting; empty in the middle of a batch. The digest is computed only when it is needed. */
+    public static Optional<StateSnapshot> tryToCompare(StateStore store) {
+        return store instanceof OwnStateStore own ? own.claim() : Optional.of(store.snapshot());
+    }
+
+    private Optional<StateSnapshot> claim() {
+        synchronized (claiming) {
+            if (changing || unopened.isPresent()) {
+                return Optional.empty();
+            }
+            StateSnapshot snapshot = rows.snapshot();
+            ReadPoint.Claim claim = point.claim();
+            return Optional.of(new OwnSnapshot(
+                    snapshot.position(), snapshot::view, visitor -> visitor.visit(DIGEST_KEY, digestOf(claim)), () -> {
+                        claim.close();
+                        snapshot.close();
+                    }));
+        }
+    }
+
+    private Bytes digestOf(ReadPoint.Claim claim) {
         try {
-            return promptly(lock.writeLock(), () -> {
-                digest = digest.or(this::digest);
-                Bytes found = digest.orElseThrow(() ->
-                        unavailable("application '" + application.name() + "' does not implement OwnState.digest"));
-                return snapshotWith(visitor -> visitor.visit(DIGEST_KEY, found));
-            });
-        } catch (RuntimeException | Error e) { // A comparison must not halt the replica.
-            return snapshotWith(visitor -> {
-                throw new IllegalStateException("the digest is unknown: " + e.getMessage(), e);
-            });
+            while (!claim.isSecured()) {
+                if (lock.tryAlone(Executors.callable(claim::secure, claim)).isEmpty()
+                        && !claim.waitsForDigest()
+                        && !claim.isSecured()) {
+                    throw lock.busy();
+                }
+            }
+            return lock.inUse(claim::digest)
+                    .orElseThrow(() ->
+                            unavailable("application '" + application.name() + "' does not implement OwnState.digest"));
+        } catch (RuntimeException | Error e) {
+            throw new IllegalStateException("the digest is unknown: " + e.getMessage(), e);
         }
     }
 
     /** Its user rows cannot be read, so that no caller takes them for the whole state. */
     @Override
     public StateSnapshot snapshot() {
-        return snapshotWith(visitor -> {
-            throw new IllegalStateException("application '" + application.name() + "' keeps its own state, not keys");
-        });
-    }
-
-    private StateSnapshot snapshotWith(Consumer<StateView.Visitor> user) {
         StateSnapshot snapshot = rows.snapshot();
+        Consumer<StateView.Visitor> user = visitor -> {
+            throw new IllegalStateException("application '" + application.name() + "' keeps its own state, not keys");
+        };
         return new OwnSnapshot(snapshot.position(), snapshot::view, user, snapshot::close);
     }
 
@@ -314,8 +381,7 @@ public final class OwnStateStore implements StateStore, ExternalState {
         try {
             Files.createDirectories(tree);
             synchronized (saving) {
-                lock.writeLock().lockInterruptibly();
-                cut = Optional.of(thenUnlock(lock.writeLock(), () -> cut(tree)));
+                cut = Optional.of(lock.aloneInterruptibly(() -> cut(tree)));
                 Objects.requireNonNull(cut.get().saver(), "save returned null instead of Saver.DONE")
                         .finish();
             }
@@ -337,55 +403,12 @@ public final class OwnStateStore implements StateStore, ExternalState {
         }
     }
 
-    private <T> T promptly(Lock wanted, Callable<T> action) {
-        if (!call(() -> wanted.tryLock(LOCK_SECONDS, TimeUnit.SECONDS))) {
-            throw unavailable("the state of shard " + shard + " is busy with a long save, apply or query");
-        }
-        return thenUnlock(wanted, action);
-    }
-
-    private <T> T thenUnlock(Lock held, Callable<T> action) {
-        try {
-            if (unusable.isPresent() || !use.enter()) {
-                throw unavailable(unusable.orElse("the replica is closed"));
-            }
-            try {
-                return call(action);
-            } finally {
-                use.exit();
-            }
-        } finally {
-            held.unlock();
-        }
-    }
-
-    private static <T> T call(Callable<T> action) {
-        try {
-            return action.call();
-        } catch (RuntimeException e) {
-            throw e;
-        } catch (Exception e) {
-            keepInterrupt(e);
-            throw new IllegalStateException(e);
-        }
-    }
-
     private StateStoreException failed(String verb, Throwable cause) {
         keepInterrupt(cause);
         return new StateStoreException(
                 "application '" + application.name() + "' cannot " + verb + " the state of shard " + shard + ": "
                         + Objects.requireNonNullElse(cause.getMessage(), cause),
                 cause);
-    }
-
-    private static void keepInterrupt(Throwable cause) {
-        if (cause instanceof InterruptedException) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static ReadUnavailableException unavailable(String why) {
-        return new ReadUnavailableException(RejectReason.UNAVAILABLE, why);
     }
 
     private void delete(Path tree) {
@@ -421,9 +444,11 @@ public final class OwnStateStore implements StateStore, ExternalState {
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            use.close(Duration.ofSeconds(LOCK_SECONDS), () -> {
-                replaced.forEach(this::discard);
-                discard(instance);
+            lock.close(() -> {
+                if (unopened.isEmpty()) {
+                    point.release();
+                }
+                instances.forEach(this::discard);
             });
             rows.close();
         }

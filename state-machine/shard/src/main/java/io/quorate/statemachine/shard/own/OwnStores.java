@@ -5,6 +5,7 @@ import io.quorate.statemachine.identity.Rebuilding;
 import io.quorate.statemachine.own.MemoryState;
 import io.quorate.statemachine.own.OwnState;
 import io.quorate.statemachine.own.StatefulApplication;
+import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
@@ -14,7 +15,9 @@ import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.files.FileCheckpoint;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.VersionRange;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
@@ -34,6 +37,7 @@ import java.util.stream.Stream;
 public record OwnStores(StateStoreFactory plain, StatefulApplication application, ShardId shard, int firstVersion)
         implements StateStoreFactory {
     private static final int BATCH_BYTES = 4 << 20;
+    private static final long TRIAL_BYTES = 64 << 20;
 
     /** Returns the plain factory for an application that keeps keys and values. */
     public static StateStoreFactory of(StateStoreFactory plain, Application application, ShardDescriptor shard) {
@@ -55,10 +59,15 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
 
     @Override
     public StateStore open(Path live, Optional<Path> checkpoint) {
+        return open(live, checkpoint, false);
+    }
+
+    /** @param orHalt true to get a store also if this build cannot open the save; see {@link OwnStateStore#unopened} */
+    public StateStore open(Path live, Optional<Path> checkpoint, boolean orHalt) {
         Optional<FileCheckpoint> saved = checkpoint.map(OwnStores::verified);
         StateStore rows = load(live, saved);
         try {
-            return new OwnStateStore(rows, this, live, saved);
+            return new OwnStateStore(rows, this, live, saved, orHalt);
         } catch (RuntimeException e) {
             rows.close();
             throw e;
@@ -96,6 +105,63 @@ public record OwnStores(StateStoreFactory plain, StatefulApplication application
             throw e;
         }
         return state;
+    }
+
+    /** Opens the files of a verified save, so any failure but one of the disk is this build's. */
+    OwnState openSave(Path directory, int applyVersion) throws Exception {
+        checkVersion(applyVersion);
+        try {
+            return openState(application, shard, directory, applyVersion);
+        } catch (Exception | LinkageError | AssertionError e) {
+            if (e instanceof InterruptedException
+                    || DiskErrors.isDiskFull(e)
+                    || DiskErrors.isDamage(e) && !DiskErrors.isPermanentDamage(e)) {
+                throw e;
+            }
+            UnreadableSaveException unreadable = new UnreadableSaveException(
+                    "the save of apply version " + applyVersion + " is intact, but this build fails with " + e
+                            + "; if another build wrote it, restart the node with that build");
+            unreadable.addSuppressed(e);
+            throw unreadable;
+        }
+    }
+
+    private void checkVersion(int applyVersion) throws UnreadableSaveException {
+        VersionRange supported = new VersionRange(application.oldestVersion(), application.version());
+        if (!supported.contains(applyVersion)) {
+            throw new UnreadableSaveException(
+                    "the save is of apply version " + applyVersion + ", but this replica supports apply versions "
+                            + supported + "; restart the node with a build that has this version");
+        }
+    }
+
+    /**
+     * Finds out whether this build can open a received checkpoint, before that replaces anything. Of a large one, only the version is
+     * checked, because a trial needs the time and the memory of a second state.
+     *
+     * @param scratch a directory that the caller deletes afterwards
+     * @throws IOException if the checkpoint is damaged or the disk fails
+     */
+    public void checkOpens(Path scratch, Path checkpoint) throws UnreadableSaveException, IOException {
+        long bytes;
+        try (Stream<Path> files = Files.list(checkpoint)) {
+            bytes = files.mapToLong(file -> file.toFile().length()).sum();
+        }
+        if (bytes > TRIAL_BYTES) {
+            int[] version = {firstVersion};
+            FileCheckpoint.readRows(checkpoint, (keyspace, key, value) -> StateCopy.versionsIn(keyspace, key, value)
+                    .ifPresent(versions -> version[0] = versions.applyVersion()));
+            checkVersion(version[0]);
+            return;
+        }
+        try {
+            open(scratch, Optional.of(checkpoint)).close();
+        } catch (StateStoreException e) {
+            if (e.getCause() instanceof UnreadableSaveException unreadable) {
+                throw unreadable;
+            }
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Verifies a whole checkpoint, but opens only Quorate's rows. No code of the application runs. */

@@ -16,6 +16,7 @@ import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.own.OwnStores;
+import io.quorate.statemachine.shard.own.UnreadableSaveException;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
@@ -144,7 +145,8 @@ public final class ReplicaCopy {
                 replay(staging, witness);
             } while (again);
         } catch (IOException | RuntimeException e) {
-            if (DiskErrors.isDiskFull(e) || !damaged && !DiskErrors.isDamage(e)) {
+            if (DiskErrors.isDiskFull(e)
+                    || !damaged && !DiskErrors.isDamage(e) && !UnreadableSaveException.isCauseOf(e)) {
                 throw e;
             }
             unread = String.valueOf(e.getMessage());

@@ -2,12 +2,14 @@ package io.quorate.statemachine.shard.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.host.ShardVerification.Result;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class VerdictsTest {
@@ -31,6 +33,30 @@ class VerdictsTest {
                 .isEmpty();
         assertThat(Verdicts.majorityDigest(members(Role.VOTER, Role.WITNESS), Map.of(A, "one", B, "other")))
                 .isEmpty();
+    }
+
+    private static List<Result> results(Map<PeerId, String> digests, Map<PeerId, String> builds) {
+        return Stream.of(A, B, C)
+                .map(peer -> Verdicts.resultOf(peer, members(Role.VOTER, Role.VOTER), digests, builds))
+                .toList();
+    }
+
+    @Test
+    void aDigestCountsAgainstAReplicaOnlyIfItsOwnBuildHasComputedIt() {
+        Map<PeerId, String> mixed = Map.of(A, "old", B, "old", C, "new");
+        assertThat(results(Map.of(A, "x", B, "x", C, "x"), mixed)).containsOnly(Result.EQUAL);
+        assertThat(results(Map.of(A, "x", B, "x", C, "y"), mixed))
+                .containsExactly(Result.EQUAL, Result.EQUAL, Result.NOT_COMPARED);
+        assertThat(results(Map.of(A, "x", B, "y", C, "x"), mixed))
+                .containsExactly(Result.EQUAL, Result.DIFFERENT, Result.EQUAL);
+        assertThat(results(Map.of(A, "x", B, "y", C, "z"), mixed))
+                .containsExactly(Result.DISPUTED, Result.DISPUTED, Result.NOT_COMPARED);
+    }
+
+    @Test
+    void unknownBuildsAreNotTakenForTheSame() {
+        assertThat(results(Map.of(A, "x", B, "y", C, "x"), Map.of(C, "new")))
+                .containsExactly(Result.EQUAL, Result.NOT_COMPARED, Result.EQUAL);
     }
 
     @Test
