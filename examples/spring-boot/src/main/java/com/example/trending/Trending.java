@@ -9,6 +9,8 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -20,6 +22,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.GZIPOutputStream;
 
 /** Scores pages by their recent views. The state is an ordinary map. */
 public final class Trending implements StatefulApplication {
@@ -47,6 +51,17 @@ public final class Trending implements StatefulApplication {
         return NAME;
     }
 
+    /** Version 2 compresses its saves. This build still has version 1, so it can be deployed node by node. */
+    @Override
+    public int version() {
+        return 2;
+    }
+
+    @Override
+    public int oldestVersion() {
+        return 1;
+    }
+
     @Override
     public OwnState open(ShardId shard, Path directory) {
         return new Scores();
@@ -54,6 +69,13 @@ public final class Trending implements StatefulApplication {
 
     private static final class Scores implements MemoryState {
         private final Map<String, Long> scores = new TreeMap<>();
+        private boolean compressed;
+
+        /** Older builds open this build's saves until the shard is upgraded, so the format follows the shard's version. */
+        @Override
+        public void useVersion(int applyVersion) {
+            compressed = applyVersion >= 2;
+        }
 
         @Override
         public ApplyResult apply(LogEntry entry, ApplyContext context) {
@@ -79,7 +101,14 @@ public final class Trending implements StatefulApplication {
         }
 
         @Override
-        public void writeTo(DataOutputStream out) throws IOException {
+        public void writeTo(DataOutputStream file) throws IOException {
+            try (DataOutputStream out =
+                    compressed ? new DataOutputStream(new BufferedOutputStream(new GZIPOutputStream(file))) : file) {
+                writeScores(out);
+            }
+        }
+
+        private void writeScores(DataOutputStream out) throws IOException {
             out.writeInt(scores.size());
             for (Map.Entry<String, Long> score : scores.entrySet()) {
                 out.writeUTF(score.getKey());
@@ -88,16 +117,20 @@ public final class Trending implements StatefulApplication {
         }
 
         @Override
-        public void readFrom(DataInputStream in) throws IOException {
-            for (int left = in.readInt(); left > 0; left--) {
-                scores.put(in.readUTF(), in.readLong());
+        public void readFrom(DataInputStream file) throws IOException {
+            try (DataInputStream in =
+                    compressed ? new DataInputStream(new BufferedInputStream(new GZIPInputStream(file))) : file) {
+                for (int left = in.readInt(); left > 0; left--) {
+                    scores.put(in.readUTF(), in.readLong());
+                }
             }
         }
 
+        /** Hashes the scores and not the save, so that every build and every JVM gives the same digest. */
         @Override
         public Optional<Bytes> digest() throws Exception {
             MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            writeTo(new DataOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), hash)));
+            writeScores(new DataOutputStream(new DigestOutputStream(OutputStream.nullOutputStream(), hash)));
             return Optional.of(Bytes.wrap(hash.digest()));
         }
     }
