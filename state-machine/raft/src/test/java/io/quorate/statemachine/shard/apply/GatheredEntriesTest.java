@@ -94,7 +94,7 @@ class GatheredEntriesTest {
         state = new AppliedState(
                 TestEntries.SHARD, new Sink(), stores, directory.resolve("live"), EntryVerdicts.NONE, SlotJournal.NONE);
         state.checkpoints().locate(directory.resolve("sm"));
-        state.open(() -> false);
+        state.open(() -> false, false);
         gathered = new GatheredEntries(
                 state,
                 KeptLog.nothing(),
