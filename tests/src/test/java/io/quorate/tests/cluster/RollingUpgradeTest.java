@@ -136,15 +136,21 @@ class RollingUpgradeTest {
     void aReplicaWithoutTheVersionOfTheLogParksAndOneWithItGoesOn() {
         try (InProcessCluster cluster = clusterOfNewBuilds()) {
             ShardDescriptor shard = cluster.found(3, "s1", VersionedCounter.NAME);
-            Lsn before = commit(cluster, shard, "before");
-            assertThat(raise(cluster, shard, SECOND)).isInstanceOf(Committed.class);
             String follower = cluster.follower(shard);
+            restart(cluster, follower, Build.NEW_AND_STUCK);
+            Lsn before = commit(cluster, shard, "before");
+            Awaitility.await("raised")
+                    .atMost(PATIENCE)
+                    .until(() -> raise(cluster, shard, SECOND), Committed.class::isInstance);
             restart(cluster, follower, Build.OLD);
             HostedShard parked = cluster.shard(follower, shard);
             String health = Awaitility.await("parked")
                     .atMost(PATIENCE)
                     .until(() -> parked.status().health().orElse(""), text -> !text.isEmpty());
-            assertThat(health).contains("behind lsn " + before, "supports apply versions 1, not 2");
+            assertThat(health).contains("supports apply versions 1, not 2");
+            if (SuiteEngine.isRaft()) { // A halted Paxos replica may have fetched a later checkpoint.
+                assertThat(health).contains("behind lsn " + before);
+            }
             Lsn after = commit(cluster, shard, "after");
             assertThat(read(cluster.leader(shard), after)).isEqualTo("AFTER");
 

@@ -21,7 +21,9 @@ public final class VersionedCounter implements Application {
         /** As NEW, but goes by what it could do, not by what the log agreed on: the bug that all this is against. */
         NEW_AND_WRONG,
         /** No longer knows how the old one did it. */
-        NEW_ONLY
+        NEW_ONLY,
+        /** As NEW, but fails at every entry, so that it neither reaches a raise nor writes a checkpoint after it. */
+        NEW_AND_STUCK
     }
 
     private final Build build;
@@ -47,6 +49,9 @@ public final class VersionedCounter implements Application {
 
     @Override
     public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
+        if (build == Build.NEW_AND_STUCK) {
+            throw new IllegalStateException("this build applies nothing");
+        }
         int version = build == Build.NEW_AND_WRONG ? version() : transaction.applyVersion();
         String text = entry.payload().utf8();
         transaction.put(

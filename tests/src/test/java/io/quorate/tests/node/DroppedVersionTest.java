@@ -159,7 +159,7 @@ class DroppedVersionTest {
         write();
         admin.addPeer(SHARD, nodes.address("n3"), true);
 
-        assertThat(replica("n3", SHARD).status().health()).isEmpty();
+        assertThat(replica("n3", SHARD).status().versions().applyVersion()).isEqualTo(2);
         awaitMarks(SHARD, "n1 n2 n3", "112");
         awaitMarks(addStandby("late"), "n1", "112");
     }
