@@ -58,7 +58,7 @@ public final class ShardSplit {
         }
     }
 
-    private static final List<String> SLOTS = List.of("split-first", "split-second");
+    private static final List<String> SLOTS = ShipTarget.SPLIT_SLOTS;
 
     private final ClusterAdmin admin;
     private final ShardLeader source;
@@ -248,7 +248,7 @@ public final class ShardSplit {
         long pause = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
         progress.accept("the halves take the writes");
         List<String> notes = notes(leader, last, slots);
-        notes.addAll(0, ShardTrim.afterSplit(leader.application(), halves, last));
+        notes.addAll(0, ShardTrim.afterSplit(admin, leader.application(), halves, last));
         plan.takeOverAbort(); // An abort that lost against the seal may have marked the plan.
         plan.advance(Stage.DONE);
         return new HandOverReport(source.id, names(), before.standby() ? Optional.empty() : Optional.of(pause), notes);

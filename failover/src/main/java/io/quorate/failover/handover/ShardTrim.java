@@ -6,9 +6,9 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
@@ -43,9 +43,14 @@ public final class ShardTrim {
     /** Refuses and deletes the keys that the routes send to other shards, and returns those shards once the keys are gone. */
     public List<ShardId> run() {
         OwnedKeys before = checkedState().keys();
-        List<Route> routes = calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes().values().stream()
-                .filter(route -> route.shards().contains(shard.id))
-                .toList();
+        ReplicaStatus leader = shard.describe();
+        boolean isKv = KvOwnership.appliesTo(leader.application());
+        if (!isKv) {
+            TrimSupport.survey(calls, leader).objection().ifPresent(why -> {
+                throw shard.refusal("cannot be trimmed: " + why);
+            });
+        }
+        List<Route> routes = routes();
         if (routes.isEmpty()) {
             throw shard.refusal("is in no route, so nothing says which keys it owns; see 'quorate topology show'");
         }
@@ -55,11 +60,17 @@ public final class ShardTrim {
                 .distinct()
                 .toList();
         others.forEach(this::checkServes);
-        if (before.stage() != OwnedKeys.Stage.DROPPED) {
+        if (isKv && before.stage() != OwnedKeys.Stage.DROPPED) {
             drop(KeysCommand.of(Operation.DROP));
         }
         drop(new KeysCommand(Operation.ASSIGN, Optional.of(new OwnedKeys.Rule(shard.id, routes))));
         return others;
+    }
+
+    private List<Route> routes() {
+        return calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes().values().stream()
+                .filter(route -> route.shards().contains(shard.id))
+                .toList();
     }
 
     /** Lets the shard take every key again. It deletes nothing, and keys that it has not dropped yet become readable. */
@@ -73,14 +84,20 @@ public final class ShardTrim {
      *
      * @return a note for each half that keeps them
      */
-    static List<String> afterSplit(String application, List<ShardLeader> halves, LogState last) {
-        if (!application.equals(KvApplication.NAME)) {
-            return List.of();
-        }
+    static List<String> afterSplit(ClusterAdmin admin, String application, List<ShardLeader> halves, LogState last) {
         boolean complete = halves.stream().allMatch(half -> half.exists() && isSuccessor(half.state(), last));
         List<String> notes = new ArrayList<>();
         for (ShardLeader half : halves) {
-            if (complete && !half.state().keys().rules().equals(last.keys().rules())) {
+            boolean divided =
+                    complete && !half.state().keys().rules().equals(last.keys().rules());
+            if (!KvOwnership.appliesTo(application)) {
+                new ShardTrim(admin, half.id, line -> {})
+                        .startAfterSplit(divided)
+                        .map(why ->
+                                "shard " + half.id + " keeps the other half's data until you run 'quorate shards trim "
+                                        + half.id + "': " + why)
+                        .ifPresent(notes::add);
+            } else if (divided) {
                 half.changeKeys(KeysCommand.of(Operation.DROP));
             } else if (half.exists()) {
                 notes.add(
@@ -89,6 +106,33 @@ public final class ShardTrim {
             }
         }
         return notes;
+    }
+
+    /** Starts the trim of an application that has one, or returns why that has to wait. */
+    private Optional<String> startAfterSplit(boolean divided) {
+        if (!shard.exists()) {
+            return Optional.empty();
+        }
+        TrimSupport support = Attempts.eventually(
+                calls.deadline(),
+                "the members of shard " + shard.id,
+                () -> TrimSupport.survey(calls, shard.describe()));
+        if (support.isAbsent()) {
+            return Optional.empty();
+        }
+        if (!divided) {
+            return Optional.of("the split was below feature level 10, or a half is incomplete");
+        }
+        // Unlike a kv shard, the parent took any key that a later route sent to it.
+        OwnedKeys keys = shard.state().keys();
+        if (!routes().stream().allMatch(route -> keys.ownsAllOf(route, shard.id))) {
+            return Optional.of("a route sends it keys that an earlier split gave away");
+        }
+        Optional<String> objection = support.objection();
+        if (objection.isEmpty()) {
+            shard.changeKeys(KeysCommand.of(Operation.DROP));
+        }
+        return objection;
     }
 
     private static boolean isSuccessor(LogState half, LogState last) {
@@ -100,8 +144,8 @@ public final class ShardTrim {
             throw shard.refusal("holds the cluster's metadata, and keeps all its keys");
         }
         ReplicaStatus leader = calls.awaitLeaderOrMaster(shard.id, calls.deadline());
-        if (leader.isMultiMaster() || !leader.application().equals(KvApplication.NAME)) {
-            throw shard.refusal("cannot be trimmed; that needs the application 'kv' on Raft or Paxos");
+        if (leader.isMultiMaster()) {
+            throw shard.refusal("cannot be trimmed; that needs Raft or Paxos");
         }
         LogState state = shard.state();
         if (state.standby()) {
@@ -133,7 +177,10 @@ public final class ShardTrim {
                     "the keys",
                     shard::state,
                     state -> state.keys().stage() != OwnedKeys.Stage.DROPPING);
-            if (now.keys().stage() != OwnedKeys.Stage.DROPPING) {
+            if (now.keys().stage() == OwnedKeys.Stage.KEPT) {
+                throw shard.refusal("has stopped dropping keys, because a step was skipped; repeat the command");
+            }
+            if (now.keys().stage() == OwnedKeys.Stage.DROPPED) {
                 return;
             }
             deadline = now.lsn() > reached ? calls.deadline() : deadline;

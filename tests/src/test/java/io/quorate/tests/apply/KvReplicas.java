@@ -2,13 +2,13 @@ package io.quorate.tests.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.replica.EntryJournal;
-import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
@@ -47,11 +47,14 @@ import io.quorate.wal.ship.ShippedState;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Replicas of {@code kv} that a test drives directly, without a cluster. */
@@ -66,6 +69,9 @@ abstract class KvReplicas {
     @TempDir
     Path directory;
 
+    /** What a replica runs from its next start on. */
+    Supplier<Application> build = KvApplication::new;
+
     final class Replica {
         final UUID group = UUID.randomUUID();
         final StateStore store = new MemoryStateStores().open(directory.resolve(group.toString()), Optional.empty());
@@ -74,6 +80,7 @@ abstract class KvReplicas {
         ReplicaStateMachine machine;
         long term = 1;
         long appliedEpoch;
+        final Set<Lsn> skipped = new HashSet<>();
 
         Replica(int level, boolean standby) {
             beginning = new LogBeginning(new LogVersions(level, 1), group, standby);
@@ -83,10 +90,10 @@ abstract class KvReplicas {
         Replica restart() {
             machine = new ReplicaStateMachine(
                     store,
-                    new KvApplication(),
+                    build.get(),
                     SessionLimits.FEATURE_LEVEL_1,
                     beginning,
-                    EntryVerdicts.NONE,
+                    entry -> skipped.contains(entry.lsn()),
                     EntryJournal.NONE);
             machine.reportTo((entry, result) -> appliedEpoch = entry.epoch());
             return this;
@@ -168,6 +175,10 @@ abstract class KvReplicas {
         }
 
         void shipTo(Replica standby) {
+            shipTo(standby, UnaryOperator.identity());
+        }
+
+        void shipTo(Replica standby, UnaryOperator<Bytes> marking) {
             Lsn first = standby.last().next();
             List<LogEntry> entries = log.stream()
                     .filter(entry -> entry.lsn().compareTo(first) >= 0)
@@ -176,9 +187,10 @@ abstract class KvReplicas {
                     machine.standing().history(),
                     0,
                     entries,
-                    Set.of(),
+                    skipped,
                     machine.numbering().within(first, last()));
-            assertThat(standby.commit(LogRecord.sessionless(EntryKind.SHIPPED, shipped.encode(Compression.LZ4))))
+            assertThat(standby.commit(
+                            LogRecord.sessionless(EntryKind.SHIPPED, marking.apply(shipped.encode(Compression.LZ4)))))
                     .isInstanceOf(Committed.class);
         }
 

@@ -48,6 +48,7 @@ class ReadmeCodeTest {
             import java.nio.file.Path;
             import java.time.Duration;
             import java.util.*;
+            import java.util.function.Predicate;
             import org.apache.ratis.client.RaftClient;
             import org.apache.ratis.conf.*;
             import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -64,6 +65,11 @@ class ReadmeCodeTest {
                 KIT
 
                 static COUNTER
+
+                abstract static class Hooks implements StatefulApplication, OwnState {
+                    final Map<Bytes, Long> leases = new TreeMap<>();
+                    HOOKS
+                }
 
                 static void subscribe(ClusterAdmin admin, java.util.function.BooleanSupplier running) {
                     SUBSCRIPTION
@@ -182,6 +188,7 @@ class ReadmeCodeTest {
     void everyBlockOfJavaIsCompiledAndRunAsItStands() throws Exception {
         List<String> embedding = blocks("docs/embedding.md");
         List<String> guide = blocks("docs/replication-ha-guide.md");
+        String hooks = takeBlock(embedding, "void validate(") + takeBlock(blocks("docs/own-state.md"), " trim(");
         assertThat(embedding)
                 .as("a configured node, a server, keys and values, the state machine alone, the kit")
                 .hasSize(5);
@@ -193,6 +200,7 @@ class ReadmeCodeTest {
                 imports(embedding.get(4))
                         + PROGRAM.replace("CONFIGURED\n", embedding.get(0))
                                 .replace("SERVER\n", embedding.get(1))
+                                .replace("HOOKS\n", hooks)
                                 .replace("KV\n", embedding.get(2))
                                 .replace("DOOR\n", embedding.get(3))
                                 .replace("KIT\n", withoutImports(embedding.get(4)))
@@ -214,6 +222,12 @@ class ReadmeCodeTest {
                         "a configured node counts 1",
                         "a server counts 2",
                         "three nodes count 1");
+    }
+
+    private static String takeBlock(List<String> blocks, String text) {
+        String block = blocks.stream().filter(it -> it.contains(text)).findAny().orElseThrow();
+        blocks.remove(block);
+        return block;
     }
 
     private static String imports(String block) {

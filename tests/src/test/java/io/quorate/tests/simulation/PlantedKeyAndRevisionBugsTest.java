@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("integration")
 class PlantedKeyAndRevisionBugsTest {
     private static final String KEYS = "io.quorate.tests.apply.HalfKeysTest";
+    private static final String TRIM = "io.quorate.tests.apply.HalfApplicationTest";
     private static final String NUMBERS = "io.quorate.tests.apply.TimelineNumbersTest";
 
     enum PlantedBug {
@@ -35,6 +36,18 @@ class PlantedKeyAndRevisionBugsTest {
                 KEYS,
                 "newRoutesNeverShowTheOldValuesOfAnotherShard",
                 inShard("StoredOwnedKeys", "owned.stage() != Stage.DROPPED", "false")),
+        A_BUILD_WITHOUT_TRIM_GOES_ON(
+                TRIM,
+                "aBuildWithoutTheHookHaltsInsteadOfKeepingWhatOthersDrop",
+                inShard("StoredOwnedKeys", "!canTrim(application, version)", "false")),
+        LISTENERS_HEAR_THE_PARENT(
+                TRIM,
+                "listenersOfAHalfGetOneGapForItsParentsEntriesAndThoseOfAStandbyHearThem",
+                inShard("ReplicaStateMachine", "sequencer.isInheriting()", "false")),
+        A_RETRY_IS_NOT_RECOGNISED(
+                TRIM,
+                "aRepeatIsRecognisedByItsSessionOrItsKey",
+                inShard("StoredRepeats", "sessions.remembers(record)", "false")),
         EVERY_RESTORE_JUMPS_ALIKE(
                 NUMBERS,
                 "noVersionIsUsedAgainByTwoRestoresOfOneBackupWhateverTheClockShows",

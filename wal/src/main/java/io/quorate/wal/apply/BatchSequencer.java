@@ -54,6 +54,7 @@ public final class BatchSequencer {
     private Function<LogRecord, Optional<AppendOutcome>> keyedAnswers = record -> Optional.empty();
     private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
     private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
+    private boolean inheriting;
     private long repeatedBytes;
     private long applied;
     /** Invariant: never goes back. */
@@ -144,7 +145,11 @@ public final class BatchSequencer {
     private AppendOutcome apply(
             LogRecord record, long epoch, Function<LogEntry, ApplyResult> application, Consumer<LogEntry> placed) {
         if (record.kind() == EntryKind.SHIPPED) {
-            return follow(ShippedEntries.decode(record.payload()), application, placed);
+            ShippedEntries shipped = ShippedEntries.decode(record.payload());
+            inheriting = ShippedEntries.isInherited(record.payload());
+            AppendOutcome outcome = follow(shipped, application, placed);
+            inheriting = false;
+            return outcome;
         }
         if (record.kind() == EntryKind.STATE) { // a batch of nothing else never comes here
             return new Rejected(RejectReason.GAP, "a part of a state came among other records; to be sent again");
@@ -234,6 +239,11 @@ public final class BatchSequencer {
         });
         skippedByPrimary = Set.of();
         return new Committed(applied(), ApplyResult.OK);
+    }
+
+    /** Returns true while the entry that is being applied is {@linkplain ShippedEntries#inherited inherited}. */
+    public boolean isInheriting() {
+        return inheriting;
     }
 
     /** Whether an entry that is being applied was skipped by the primary that it comes from. */

@@ -25,6 +25,8 @@ public final class ReplicaFeed {
 
     private volatile List<Sink> sinks = List.of();
     private volatile long appliedEpoch = -1;
+    /** True from an inherited entry until the promotion, so that the sinks get one gap for all of them. */
+    private volatile boolean inheriting;
 
     // Owned by the thread that applies.
     private final List<Applied> unpublished = new ArrayList<>();
@@ -50,11 +52,20 @@ public final class ReplicaFeed {
 
     /** Keeps an entry until the store has it. */
     public void record(LogEntry entry, ApplyResult result) {
+        if (inheriting) {
+            inheriting = false;
+        }
         if (hasSinks()) {
             unpublished.add(new Applied(entry, result));
         } else {
             jumpedTo(entry.lsn());
         }
+    }
+
+    /** Leaves out an entry that the listeners of another shard have heard of. */
+    public void passOver(Lsn lsn) {
+        inheriting = true;
+        jumpedTo(lsn);
     }
 
     /** Notes that the state has reached an LSN without entries that could be passed on. */
@@ -69,6 +80,12 @@ public final class ReplicaFeed {
         long after = Math.min(lsn.value(), Math.max(published, unrecordedUpTo));
         published = lsn.value();
         lastStanding = Optional.of(now);
+        if (inheriting) {
+            if (now.standby()) {
+                return;
+            }
+            inheriting = false;
+        }
         for (Sink sink : sinks) {
             sink.applied(this, after, unpublished, published);
         }
@@ -78,7 +95,7 @@ public final class ReplicaFeed {
     /** Reports the leadership, once the entries up to the start of its timeline were passed on. Any thread may call this. */
     public synchronized void leads(Optional<FencingToken> token) {
         lastStanding
-                .filter(standing -> !standing.copying())
+                .filter(standing -> !standing.copying() && !inheriting)
                 .ifPresent(standing -> sinks.forEach(sink -> {
                     sink.applied(this, published, List.of(), published);
                     sink.leads(token.filter(

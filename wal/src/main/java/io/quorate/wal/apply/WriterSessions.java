@@ -61,6 +61,12 @@ public final class WriterSessions {
         return totalBytes;
     }
 
+    /** Returns true if a record was applied, and its session still has the answer. */
+    public boolean remembers(LogRecord record) {
+        Entry entry = sessions.get(record.writer());
+        return entry != null && entry.session.find(record.sequence()).isPresent();
+    }
+
     /** Ends sessions that were idle for longer than their time to live. */
     void expire(long nowMillis) {
         while (!dues.isEmpty() && dues.first().atMillis() < nowMillis) {

@@ -19,7 +19,7 @@ import java.util.Set;
  * offset size  big-endian
  *      0    1  version: 1, or 2 if there are steps
  *      1    1  {@link Compression}
- *      2    2  reserved, 0
+ *      2    2  flags: 1 if the entries are {@linkplain #inherited inherited}, from feature level 10 on; else 0
  *      4    4  checksum of the entry before the first one; 0 if it is not known
  *      8    4  length of the entries before they were compressed
  *     12    .  {@link LogHistory} of the primary: 2 number of lives, 24 each
@@ -40,6 +40,8 @@ public record ShippedEntries(
     private static final int VERSION = 1;
     private static final int STEPS_VERSION = 2;
     private static final int HEADER_BYTES = 12;
+    private static final int FLAGS_AT = 3;
+    private static final byte INHERITED = 1;
 
     public ShippedEntries {
         Objects.requireNonNull(history, "history");
@@ -106,6 +108,18 @@ public record ShippedEntries(
         return Bytes.wrap(bytes);
     }
 
+    /** Marks encoded entries as the past of a new shard, such as the half of a split. Its listeners do not hear of them. */
+    public static Bytes inherited(Bytes encoded) {
+        byte[] marked = new byte[encoded.length()];
+        encoded.copyTo(marked, 0);
+        marked[FLAGS_AT] = INHERITED;
+        return Bytes.wrap(marked);
+    }
+
+    public static boolean isInherited(Bytes encoded) {
+        return encoded.at(FLAGS_AT) == INHERITED;
+    }
+
     /** Returns the length that encoded entries declare for their uncompressed form, without checking it. */
     static int declaredBytes(Bytes bytes) {
         return bytes.length() < HEADER_BYTES ? 0 : bytes.intAt(8);
@@ -121,7 +135,7 @@ public record ShippedEntries(
         if (bytes.length() < HEADER_BYTES
                 || bytes.at(0) != VERSION && bytes.at(0) != STEPS_VERSION
                 || bytes.at(2) != 0
-                || bytes.at(3) != 0) {
+                || bytes.at(FLAGS_AT) != 0 && !isInherited(bytes)) {
             throw new CorruptFormatException(
                     "no shipped entries of version " + VERSION + " or " + STEPS_VERSION + ": " + bytes);
         }

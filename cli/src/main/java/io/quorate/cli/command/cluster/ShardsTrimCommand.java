@@ -13,9 +13,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "trim",
         description = {
-            "Makes a kv shard refuse and delete the keys that its routes send to other shards.",
+            "Makes a shard delete the keys that its routes send to other shards; a kv shard also refuses them.",
             "",
-            "A split does this by itself from feature level 10 on. Use it for older halves, or after a change of routes."
+            "A split does this by itself from feature level 10 on. Use it for older halves, or after a change of routes.",
+            "An application other than kv must implement trim."
         },
         footer = "  quorate shards trim users-2 --yes")
 final class ShardsTrimCommand extends OnOneShard implements Runnable {

@@ -159,7 +159,8 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
                         Optional.of(appends.get(0).life()),
                         appends.get(0).concern(),
                         timeoutMillis,
-                        appends.stream().map(Append::record).toList()),
+                        appends.stream().map(Append::record).toList(),
+                        shard.isOrdered() && welcome.orElseThrow().protocol() >= ClientRequest.Hello.REVISIONS),
                 appends.size(),
                 inFlight.bytes() - before);
     }

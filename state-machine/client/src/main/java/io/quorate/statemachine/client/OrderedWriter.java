@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * <p>Callers need not wait for one outcome before the next append. Unlike {@link ShardClient}, the writer has one message outstanding
  * at a time, which carries the appends that were made meanwhile. An append that is refused for the moment is therefore not overtaken
  * by later ones. Entries of other writers may lie between those of this one. A command that the application refuses is committed,
- * and does not stop the writer.
+ * and does not stop the writer; one that its {@code validate} rejects does.
  *
  * <p>A leader may split a message into several Raft entries. In two rare cases it refuses one of them and takes the next, so that
  * appends are logged out of order, though still once each, or with a gap if a refused one then fails: when the unacknowledged results

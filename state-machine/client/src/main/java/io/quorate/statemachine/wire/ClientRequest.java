@@ -35,7 +35,7 @@ public sealed interface ClientRequest {
         /** The first version in which a record may have a fence. */
         public static final int FENCES = 5;
 
-        /** The first version that knows revisions, and the reject reason {@code WRONG_SHARD}. */
+        /** The first version that knows revisions, ordered appends, and the reject reason {@code WRONG_SHARD}. */
         public static final int REVISIONS = 6;
 
         public Hello {
@@ -54,6 +54,7 @@ public sealed interface ClientRequest {
      *     any. A record of a writer session belongs to the life in which the session was opened: ids of sessions repeat in others
      * @param timeoutMillis from arrival, above zero
      * @param records in the order in which they are to be logged; at least one
+     * @param ordered true if no record may be logged after one that the application rejects; from protocol 6
      */
     record AppendGroup(
             long firstId,
@@ -61,8 +62,20 @@ public sealed interface ClientRequest {
             Optional<UUID> life,
             WriteConcern concern,
             int timeoutMillis,
-            List<LogRecord> records)
+            List<LogRecord> records,
+            boolean ordered)
             implements ClientRequest {
+        /** Appends that do not depend on each other. */
+        public AppendGroup(
+                long firstId,
+                ShardId shard,
+                Optional<UUID> life,
+                WriteConcern concern,
+                int timeoutMillis,
+                List<LogRecord> records) {
+            this(firstId, shard, life, concern, timeoutMillis, records, false);
+        }
+
         public AppendGroup {
             checkGroup(firstId, timeoutMillis, records.size());
             Objects.requireNonNull(shard, "shard");

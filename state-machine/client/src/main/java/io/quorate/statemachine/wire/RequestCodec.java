@@ -28,6 +28,7 @@ import java.util.UUID;
  * frame    u8 type, then
  * hello    u16 protocol, 16 cluster (nil for any)
  * appends  u64 first id, text shard, 16 life (nil for any), u8 concern, u32 n, u32 timeout ms, u32 records, u32 bytes of records
+ * ordered  as appends (protocol 6)
  * queries  u64 first id, text shard, u8 consistency, u64 nanoseconds, LSN or revision, u32 timeout ms, u32 queries,
  *          then u32 length and bytes each
  * bound    16 life, then as queries (protocol 2)
@@ -50,6 +51,7 @@ public final class RequestCodec {
     private static final int LOCATE = 4;
     private static final int PING = 5;
     private static final int BOUND_QUERIES = 6;
+    private static final int ORDERED_APPENDS = 7;
 
     private static final int ONE = 0;
     private static final int MAJORITY = 1;
@@ -92,7 +94,7 @@ public final class RequestCodec {
     }
 
     private static void encodeAppends(AppendGroup group, Encoder out, List<Bytes> records) {
-        out.u8(APPENDS)
+        out.u8(group.ordered() ? ORDERED_APPENDS : APPENDS)
                 .u64(group.firstId())
                 .text16(group.shard().value())
                 .uuid(group.life().orElse(NIL));
@@ -190,8 +192,8 @@ public final class RequestCodec {
         switch (type) {
             case HELLO:
                 return decodeHello(in);
-            case APPENDS:
-                return decodeAppends(in, records, allowance);
+            case APPENDS, ORDERED_APPENDS:
+                return decodeAppends(in, records, allowance, type == ORDERED_APPENDS);
             case QUERIES:
                 return decodeQueries(in, Optional.empty(), allowance);
             case BOUND_QUERIES:
@@ -215,7 +217,7 @@ public final class RequestCodec {
         return id.equals(NIL) ? Optional.empty() : Optional.of(id);
     }
 
-    private static AppendGroup decodeAppends(Decoder in, Decoder records, Allowance allowance) {
+    private static AppendGroup decodeAppends(Decoder in, Decoder records, Allowance allowance, boolean ordered) {
         long firstId = in.u64();
         ShardId shard = new ShardId(in.text16());
         Optional<UUID> life = optional(in.uuid());
@@ -229,7 +231,8 @@ public final class RequestCodec {
                 life,
                 concern,
                 timeoutMillis,
-                decodeRecords(count, allowance.keep(records.raw(in.i32()))));
+                decodeRecords(count, allowance.keep(records.raw(in.i32()))),
+                ordered);
     }
 
     private static List<LogRecord> decodeRecords(int count, Bytes group) {

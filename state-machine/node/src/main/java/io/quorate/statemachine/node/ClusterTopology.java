@@ -292,11 +292,10 @@ public final class ClusterTopology {
         there.stream()
                 .filter(record -> record.state() == ShardInfo.State.ACTIVE)
                 .map(ShardRecord::descriptor)
-                .filter(shard -> gainers.contains(shard.shard())
-                        && !shard.consensus().isMultiMaster()
-                        && KvOwnership.appliesTo(shard.application()))
+                .filter(shard ->
+                        gainers.contains(shard.shard()) && !shard.consensus().isMultiMaster())
+                .filter(shard -> !enforcedKeys(shard).ownsAllOf(route, shard.shard()))
                 .map(ShardDescriptor::shard)
-                .filter(shard -> !ownedKeys(shard).ownsAllOf(route, shard))
                 .findFirst()
                 .ifPresent(shard -> {
                     throw new AdminException(
@@ -305,6 +304,14 @@ public final class ClusterTopology {
                                     + " choose another shard, or first run 'quorate shards trim " + shard
                                     + " --accept-all'");
                 });
+    }
+
+    /** Another application than kv takes every key, but would delete some while it trims. */
+    private OwnedKeys enforcedKeys(ShardDescriptor shard) {
+        OwnedKeys keys = ownedKeys(shard.shard());
+        return KvOwnership.appliesTo(shard.application()) || keys.stage() == OwnedKeys.Stage.DROPPING
+                ? keys
+                : OwnedKeys.ALL;
     }
 
     private OwnedKeys ownedKeys(ShardId shard) {

@@ -21,6 +21,7 @@ import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Arrays;
@@ -233,8 +234,12 @@ public final class ShardRestore {
                     "shard " + shard.shard() + " is complete and takes writes: there is nothing to go on with");
         }
         List<String> addresses = leader.peers().stream().map(Peer::address).toList();
-        Lsn last =
-                new ArchiveRestore(archive, admin.tls(), admin.token(), progress).send(shard.shard(), addresses, until);
+        boolean hasLevel = leader.versions()
+                .filter(versions -> versions.featureLevel() >= VersionSupport.OWNERSHIP)
+                .isPresent();
+        Lsn last = new ArchiveRestore(archive, admin.tls(), admin.token(), progress)
+                .inherited(hasLevel)
+                .send(shard.shard(), addresses, until);
         return new Restored(
                 last, new Lsn(admin.typed().promoteRestored(shard.shard()).lsn()));
     }

@@ -260,9 +260,14 @@ final class RequestHandler {
             try {
                 if (shard.ordering() == Ordering.PER_ORIGIN) {
                     appendTranslated(shard, group, pending);
-                } else {
+                } else { // An earlier client does not say whether it is ordered.
+                    boolean prefixOnly = group.ordered() || !knowsRevisions;
                     shard.appendAll(
-                            group.records(), group.concern(), Duration.ofMillis(group.timeoutMillis()), pending);
+                            group.records(),
+                            group.concern(),
+                            Duration.ofMillis(group.timeoutMillis()),
+                            prefixOnly,
+                            pending);
                 }
             } catch (RuntimeException bug) {
                 LOG.error("[{}] appends failed other than by an outcome", group.shard(), bug);

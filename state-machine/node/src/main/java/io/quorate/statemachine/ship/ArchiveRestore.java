@@ -37,6 +37,7 @@ public final class ArchiveRestore {
     private final Optional<TlsFiles> tls;
     private final Optional<AccessToken> token;
     private final Progress progress;
+    private boolean inherited;
 
     /** Hears how far a restore is. */
     @FunctionalInterface
@@ -101,6 +102,12 @@ public final class ArchiveRestore {
      */
     public Lsn send(ShardId standby, List<String> addresses, Until until) throws IOException {
         return send(standby, addresses, address -> new GrpcStandbyLink(address, tls, token), until);
+    }
+
+    /** Marks the entries as {@linkplain ShippedEntries#inherited inherited}, which needs feature level 10 at the receiver. */
+    public ArchiveRestore inherited(boolean marks) {
+        inherited = marks;
+        return this;
     }
 
     /** The same to a preload in this process. */
@@ -176,7 +183,14 @@ public final class ArchiveRestore {
         }
 
         private ShipRequest request(LogRecord record) {
-            return new ShipRequest(standby, 0, Lsn.ZERO, record);
+            boolean marks = inherited && record.kind() == EntryKind.SHIPPED;
+            return new ShipRequest(
+                    standby,
+                    0,
+                    Lsn.ZERO,
+                    marks
+                            ? LogRecord.sessionless(EntryKind.SHIPPED, ShippedEntries.inherited(record.payload()))
+                            : record);
         }
 
         private long sentBytes() {

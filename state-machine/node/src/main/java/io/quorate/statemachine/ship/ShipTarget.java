@@ -19,6 +19,9 @@ import java.util.Optional;
  * @param batching when entries leave
  */
 public record ShipTarget(List<String> addresses, Optional<ShardId> shard, Compression compression, Batching batching) {
+    /** The slots through which a split fills its halves. */
+    public static final List<String> SPLIT_SLOTS = List.of("split-first", "split-second");
+
     private static final String BATCH = "batch=";
     private static final String AS = "as=";
     private static final String COMPRESS = "compress=";

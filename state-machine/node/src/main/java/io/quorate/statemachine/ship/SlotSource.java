@@ -15,6 +15,7 @@ import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipRequest;
@@ -137,7 +138,11 @@ record SlotSource(HostedShard shard, String slot, String target) {
 
     /** What is sent of entries. */
     Bytes encode(int before, List<LogEntry> entries, Compression compression) {
-        return shard.shipping().shipped(before, entries).encode(compression);
+        Bytes encoded = shard.shipping().shipped(before, entries).encode(compression);
+        boolean fillsHalf = !entries.isEmpty()
+                && ShipTarget.SPLIT_SLOTS.contains(slot)
+                && shard.status().versions().featureLevel() >= VersionSupport.OWNERSHIP;
+        return fillsHalf ? ShippedEntries.inherited(encoded) : encoded;
     }
 
     /** Asks a standby how it stands, and does not make it wait for more. */

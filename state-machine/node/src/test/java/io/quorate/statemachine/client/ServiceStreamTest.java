@@ -78,6 +78,26 @@ class ServiceStreamTest {
     }
 
     @Test
+    void markedAppendsAndAllThoseOfAnEarlierClientAreTakenAsOrdered() {
+        try (TestCluster cluster = TestCluster.of(1);
+                RawStream earlier = new RawStream(cluster.nodes.get(0).address());
+                RawStream current = new RawStream(cluster.nodes.get(0).address())) {
+            AppendGroup marked = new AppendGroup(
+                    3,
+                    TestCluster.ORDERS,
+                    Optional.empty(),
+                    WriteConcern.MAJORITY,
+                    10_000,
+                    Collections.nCopies(4, RECORD),
+                    true);
+            earlier.read(10).send(new Hello(Hello.FENCES, Optional.empty()), appends(1, 1));
+            current.read(10).send(new Hello(Hello.REVISIONS, Optional.empty()), appends(1, 2), marked);
+            await().until(() -> cluster.log.applied().size() == 7);
+            assertThat(cluster.shards.get(0).prefixRecords).hasValue(1 + 4);
+        }
+    }
+
+    @Test
     void aMalformedMessageEndsItsStreamAndNoOther() {
         try (TestCluster cluster = TestCluster.of(1);
                 RawStream bad = new RawStream(cluster.nodes.get(0).address());

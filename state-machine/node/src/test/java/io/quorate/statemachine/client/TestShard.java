@@ -40,9 +40,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** A node's view of a {@link SharedLog}; the test decides what it does with requests. Answers from a thread of its own. */
 final class TestShard implements HostedShard, AutoCloseable {
+    final AtomicInteger prefixRecords = new AtomicInteger();
+
     /** What happens to appends. */
     enum Mode {
         /** Applied and answered. */
@@ -99,6 +102,17 @@ final class TestShard implements HostedShard, AutoCloseable {
 
     synchronized int queries() {
         return queries;
+    }
+
+    @Override
+    public void appendAll(
+            List<LogRecord> records,
+            WriteConcern concern,
+            Duration timeout,
+            boolean prefixOnly,
+            AppendListener listener) {
+        prefixRecords.addAndGet(prefixOnly ? records.size() : 0);
+        appendAll(records, concern, timeout, listener);
     }
 
     @Override

@@ -26,6 +26,16 @@ public interface HostedShard extends ReplicatedLog {
      */
     void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener);
 
+    /** @param prefixOnly true if no record may be logged after one that the application rejects */
+    default void appendAll(
+            List<LogRecord> records,
+            WriteConcern concern,
+            Duration timeout,
+            boolean prefixOnly,
+            AppendListener listener) {
+        appendAll(records, concern, timeout, listener);
+    }
+
     @Override
     default CompletableFuture<AppendOutcome> append(LogRecord record, WriteConcern concern, Duration timeout) {
         CompletableFuture<AppendOutcome> future = new CompletableFuture<>();

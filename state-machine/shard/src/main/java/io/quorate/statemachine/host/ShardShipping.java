@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -128,6 +129,11 @@ public interface ShardShipping {
     /** Returns the keys that splits have left to the shard. */
     default OwnedKeys ownedKeys() {
         return OwnedKeys.ALL;
+    }
+
+    /** Returns the first apply version at which this build of the application trims. */
+    default OptionalInt trimsSinceVersion() {
+        return OptionalInt.empty();
     }
 
     /** On the leader, changes which keys the shard keeps. */

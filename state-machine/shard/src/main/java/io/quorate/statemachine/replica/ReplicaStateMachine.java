@@ -34,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Applies committed batches to a store through the user's function. Many batches may be gathered before one {@link #commit}
@@ -81,6 +82,7 @@ public final class ReplicaStateMachine {
     private volatile Numbering numbering;
 
     private BiConsumer<LogEntry, ApplyResult> results = (entry, result) -> {};
+    private Consumer<Lsn> inherited = lsn -> {};
     private Optional<StoredChain> chain = Optional.empty();
 
     /** Continues from the position of the store, for a log that begins with {@link LogVersions#FIRST}. */
@@ -129,7 +131,7 @@ public final class ReplicaStateMachine {
         answers = new StoredAnswers(store, system);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
         keys = new StoredOwnedKeys(store, system, application);
-        sequencer.ownKeysWith(keys::objection, keys::apply);
+        sequencer.ownKeysWith(keys::objection, this::changeKeys);
         numbering = system.numbering().get();
         begin();
     }
@@ -153,6 +155,11 @@ public final class ReplicaStateMachine {
     /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */
     public void reportTo(BiConsumer<LogEntry, ApplyResult> observer) {
         results = observer;
+    }
+
+    /** Reports the entries that a new shard inherits, which {@link #reportTo} leaves out. */
+    public void reportInheritedTo(Consumer<Lsn> observer) {
+        inherited = observer;
     }
 
     public StoredTimers.Summary timers() {
@@ -383,14 +390,39 @@ public final class ReplicaStateMachine {
         timers.consume(entry);
         ApplyResult result = applyEntry(entry);
         answers.applied(entry, result);
-        results.accept(entry, result);
+        if (sequencer.isInheriting()) {
+            inherited.accept(entry.lsn());
+        } else {
+            results.accept(entry, result);
+        }
         return result;
     }
 
-    private ApplyResult applyEntry(LogEntry entry) {
-        if (sequencer.isSkippedByPrimary(entry.lsn()) || verdicts.isSkipped(entry)) {
+    /** An operator may skip an entry at which the application's trim failed. The next step would fail too, so that ends the trim. */
+    private ApplyResult changeKeys(LogEntry entry) {
+        if (skips(entry)) {
+            keys.stopDropping();
+            return ApplyResult.SKIPPED;
+        }
+        try {
+            return keys.apply(entry);
+        } catch (ApplyFailedException e) {
+            rethrowDamage(e);
+            throw e;
+        }
+    }
+
+    private boolean skips(LogEntry entry) {
+        boolean skipped = sequencer.isSkippedByPrimary(entry.lsn()) || verdicts.isSkipped(entry);
+        if (skipped) {
             StoredSkips.add(entry, batch);
             lastSkipped = entry.lsn();
+        }
+        return skipped;
+    }
+
+    private ApplyResult applyEntry(LogEntry entry) {
+        if (skips(entry)) {
             entryOutcomes.hadNoEffect(entry.lsn());
             recentOutcomes.hadNoEffect(entry.lsn());
             return ApplyResult.SKIPPED;

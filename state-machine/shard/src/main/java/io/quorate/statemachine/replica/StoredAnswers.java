@@ -129,6 +129,13 @@ final class StoredAnswers {
         });
     }
 
+    /** Returns an instance only for {@link #admit}. It always has room, so it changes nothing. */
+    static StoredAnswers toRead(StateStore store) {
+        StoredAnswers answers = new StoredAnswers(store, false, Long.MAX_VALUE, () -> VersionSupport.OWNERSHIP);
+        answers.begin(new StateBatch());
+        return answers;
+    }
+
     /** Starts a batch. The store must hold the previous one. */
     void begin(StateBatch following) {
         batch = following;

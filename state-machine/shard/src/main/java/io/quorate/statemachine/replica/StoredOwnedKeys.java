@@ -6,6 +6,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.apply.AgreedVersions;
 import io.quorate.wal.apply.SystemState;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
@@ -13,16 +14,19 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.OwnedKeys.Stage;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A shard's {@link OwnedKeys} in the row {@code keys1} of {@link Keyspace#SYSTEM}, so that every copy of the state has them. While the rows
- * of other shards are being dropped, {@code keys1/next} holds the key at which that continues. An instance is owned by the thread that
+ * of other shards are being dropped, {@code keys1/next} holds the key, or the position of {@link Application#trim}, at which that
+ * continues. An instance is owned by the thread that
  * applies.
  */
 public final class StoredOwnedKeys {
@@ -34,6 +38,8 @@ public final class StoredOwnedKeys {
 
     private static final int STEP_BYTES = 4 << 20;
 
+    private final Application application;
+    private final AgreedVersions versions;
     private final boolean isKv;
     private OwnedKeys owned = OwnedKeys.ALL;
     private Bytes next = Bytes.EMPTY;
@@ -41,6 +47,8 @@ public final class StoredOwnedKeys {
     private StateTransaction rows;
 
     StoredOwnedKeys(StateStore store, SystemState system, Application application) {
+        this.application = application;
+        this.versions = system.versions();
         this.isKv = KvOwnership.appliesTo(application.name());
         if (!system.followed().isCopying()) {
             StateView stored = store.view(Keyspace.SYSTEM);
@@ -54,6 +62,12 @@ public final class StoredOwnedKeys {
     /** Returns the encoded keys of a state; empty if it owns all. */
     public static Optional<Bytes> row(StateView system) {
         return system.get(KEY);
+    }
+
+    /** Returns true if a build can drop the keys of other shards at an apply version. */
+    public static boolean canTrim(Application application, int applyVersion) {
+        OptionalInt since = application.trimsSinceVersion();
+        return KvOwnership.appliesTo(application.name()) || since.isPresent() && since.getAsInt() <= applyVersion;
     }
 
     /** Starts a batch, whose transaction covers the application's rows and the timers. */
@@ -80,11 +94,12 @@ public final class StoredOwnedKeys {
     /** Applies an entry of kind {@link EntryKind#KEYS}. */
     ApplyResult apply(LogEntry entry) {
         KeysCommand command = KeysCommand.decode(entry.payload());
-        if (!isKv) {
-            return ApplyResult.refusal("only the keys of the application 'kv' can be dropped");
-        }
+
         if (command.operation() == KeysCommand.Operation.ACCEPT_ALL) {
             store(OwnedKeys.ALL, Bytes.EMPTY);
+        } else if (!isKv && command.rule().isPresent()) {
+            // Such a shard hides and refuses no key, so the old rules say nothing about its data.
+            store(new OwnedKeys(List.of(command.rule().get()), Stage.DROPPING), Bytes.EMPTY);
         } else if (command.rule()
                 .filter(rule -> !owned.rules().equals(List.of(rule)))
                 .isPresent()) {
@@ -96,10 +111,35 @@ public final class StoredOwnedKeys {
             store(owned.at(Stage.DROPPING), Bytes.EMPTY);
         }
         if (owned.stage() == Stage.DROPPING) {
-            Optional<Bytes> rest = new DropStep().run(next);
+            Optional<Bytes> rest = isKv ? new DropStep().run(next) : trim(entry);
             store(rest.isPresent() ? owned : owned.at(Stage.DROPPED), rest.orElse(Bytes.EMPTY));
         }
         return ApplyResult.OK;
+    }
+
+    /** The leader logs a step only if it can trim, so a replica that cannot must halt: it would keep what the others drop. */
+    private Optional<Bytes> trim(LogEntry entry) {
+        int version = versions.current().applyVersion();
+        if (!canTrim(application, version)) {
+            throw new UnsupportedVersionException(
+                    "entry " + entry.lsn() + " drops the data of other shards, but this build of '" + application.name()
+                            + "' has no trim at apply version " + version + "; start it with a build that has");
+        }
+        OwnedKeys kept = owned;
+        try {
+            return application
+                    .trim(entry, key -> kept.otherOwner(key).isEmpty(), next, rows)
+                    .map(Bytes::compact);
+        } catch (RuntimeException | Error e) { // of the application
+            throw new ApplyFailedException(application.name(), entry, e);
+        }
+    }
+
+    /** Keeps the remaining rows until a drop is asked for again. */
+    void stopDropping() {
+        if (owned.stage() == Stage.DROPPING) {
+            store(owned.at(Stage.KEPT), Bytes.EMPTY);
+        }
     }
 
     private void store(OwnedKeys changed, Bytes continueAt) {

@@ -26,11 +26,14 @@ final class StoredSessions {
         return sessions;
     }
 
+    static Bytes key(long writer) {
+        return Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(writer).array());
+    }
+
     /** Adds what changed since the last call. */
     static void drain(WriterSessions sessions, StateBatch batch) {
         sessions.drainChanges().forEach((writer, stored) -> {
-            Bytes key =
-                    Bytes.wrap(ByteBuffer.allocate(Long.BYTES).putLong(writer).array());
+            Bytes key = key(writer);
             if (stored.isPresent()) {
                 batch.put(Keyspace.SESSIONS, key, stored.get());
             } else {

@@ -24,6 +24,13 @@ public final class HandOverOps {
     public static final AdminOperation<ChangeKeys, AdminReplies.Logged> CHANGE_KEYS =
             AdminOperation.change("handOver.keys", ChangeKeys.class, AdminReplies.Logged.class);
 
+    // This goes to any member.
+    public static final AdminOperation<LogOps.Of, Trims> TRIMS =
+            AdminOperation.read("handOver.trims", LogOps.Of.class, Trims.class, AdminOperation.Access.OPERATOR);
+
+    /** @param sinceVersion the first apply version at which the member's build of the application trims; absent if it never does */
+    public record Trims(Optional<Integer> sinceVersion) {}
+
     public record ChangeKeys(ShardId shard, Bytes command) implements ShardRequest {}
 
     public record Stored(Optional<HandOverPlan> plan) {}

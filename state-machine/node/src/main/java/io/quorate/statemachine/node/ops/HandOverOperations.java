@@ -58,6 +58,11 @@ final class HandOverOperations {
                         .map(OwnedKeys::encode));
     }
 
+    static HandOverOps.Trims trims(HostedShard shard) {
+        return new HandOverOps.Trims(
+                shard.shipping().trimsSinceVersion().stream().boxed().findAny());
+    }
+
     static AdminReplies.Logged changeKeys(HostedShard shard, HandOverOps.ChangeKeys request, Duration timeout) {
         KeysCommand command;
         try {

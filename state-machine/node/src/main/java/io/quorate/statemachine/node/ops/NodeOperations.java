@@ -218,6 +218,7 @@ public final class NodeOperations implements AdminHandler {
         onShard(HandOverOps.STATE, (shard, request, timeout) -> HandOverOperations.state(shard, timeout));
         onShard(HandOverOps.INHERIT, HandOverOperations::inherit);
         onShard(HandOverOps.CHANGE_KEYS, HandOverOperations::changeKeys);
+        serve(HandOverOps.TRIMS, request -> HandOverOperations.trims(shard(request)));
         serve(
                 LogOps.FORK,
                 request -> ForkOperations.answer(

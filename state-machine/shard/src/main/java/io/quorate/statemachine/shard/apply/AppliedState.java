@@ -9,6 +9,7 @@ import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredChain;
+import io.quorate.statemachine.replica.StoredOwnedKeys;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredVersionSteps;
 import io.quorate.statemachine.shard.own.OwnStateStore;
@@ -129,6 +130,15 @@ public final class AppliedState {
     /** Whether it applies nothing, and only notes how far the log is committed. */
     public boolean isWitness() {
         return stores instanceof WitnessStore.Factory;
+    }
+
+    public Application application() {
+        return application;
+    }
+
+    /** Returns true if this build can drop the keys of other shards, at the apply version in force. */
+    public boolean canTrim() {
+        return StoredOwnedKeys.canTrim(application, facts.versions().applyVersion());
     }
 
     /** As {@link Application#freesSpace}. */
@@ -278,6 +288,7 @@ public final class AppliedState {
             reader.useOutcomes(replica.recentOutcomes());
             reader.useNumbering(replica::numbering);
             replica.reportTo(feed::record);
+            replica.reportInheritedTo(feed::passOver);
             feed.jumpedTo(replica.position().lsn());
             pins.opened(store);
             position = replica.position();

@@ -8,6 +8,7 @@ import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredArchiveMark;
 import io.quorate.statemachine.replica.StoredOutcomes;
+import io.quorate.statemachine.replica.StoredRepeats;
 import io.quorate.statemachine.replica.StoredSkips;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.own.OwnStateStore;
@@ -163,6 +164,16 @@ public final class StateReader {
             return first.compareTo(lastSkipped) > 0
                     ? Set.of()
                     : StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** As {@link StoredRepeats#among}. */
+    public Set<LogRecord> repeats(List<LogRecord> records) {
+        StateStore open = enter();
+        try {
+            return StoredRepeats.among(records, open);
         } finally {
             use.exit();
         }

@@ -13,6 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Gathers what all clients of a shard have waiting into entries of the engine's log: the first goes at once, later ones collect while earlier
@@ -57,6 +59,8 @@ public final class RaftBatcher {
     private boolean pumping;
 
     private boolean closed;
+    /** What the thread that submits has taken from the queue. */
+    private List<PendingAppend> submitting = List.of();
     /** Done when nothing is in flight; null unless appends are held back. */
     private CompletableFuture<Void> drained;
 
@@ -162,6 +166,7 @@ public final class RaftBatcher {
         } finally {
             synchronized (this) {
                 pumping = false;
+                submitting = List.of();
             }
             endHoldIfDrained();
         }
@@ -204,6 +209,7 @@ public final class RaftBatcher {
             if (!pumping && mayStart()) {
                 appends = take(expired);
                 pumping = !appends.isEmpty();
+                submitting = appends;
             }
         }
         expired.forEach(append -> append.answer(
@@ -360,6 +366,16 @@ public final class RaftBatcher {
             queuedBytes = 0;
         }
         rejected.forEach(append -> append.answer(new Rejected(reason, message)));
+    }
+
+    /** Returns the wanted records among those that are queued or in flight. */
+    public synchronized List<LogRecord> records(Predicate<LogRecord> wanted) {
+        return Stream.concat(
+                        Stream.concat(queue.stream(), submitting.stream()),
+                        inFlight.stream().flatMap(batch -> batch.appends().stream()))
+                .map(PendingAppend::record)
+                .filter(wanted)
+                .toList();
     }
 
     public synchronized int queued() {

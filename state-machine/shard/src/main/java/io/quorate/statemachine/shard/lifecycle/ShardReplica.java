@@ -15,7 +15,6 @@ import io.quorate.statemachine.shard.address.RecordedMembership;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.GroupEvents;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
-import io.quorate.statemachine.shard.apply.StateFacts;
 import io.quorate.statemachine.shard.batch.PendingBatch;
 import io.quorate.statemachine.shard.health.Activity;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
@@ -61,7 +60,6 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.FollowedLog.Standing;
-import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.StripeCommand;
 import io.quorate.wal.stripe.StripedObjects.Listing;
@@ -110,7 +108,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         metrics.gauge("sessions", () -> state.facts().openSessions());
         this.context = new ShardContext(descriptor, group, state, health, metrics, shared);
         this.retention = new RetentionLimit(context, this::retainedBytes);
-        this.appends = new ShardAppends(context, retention);
+        this.appends = new ShardAppends(context, retention, this::readBarrier);
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
         this.reads = new ShardReads(context, primary, appends.lease());
         this.checkpoints = new ShardCheckpoints(context, driver, this::isShortOfSpace);
@@ -200,9 +198,19 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+        appendAll(records, concern, timeout, false, listener);
+    }
+
+    @Override
+    public void appendAll(
+            List<LogRecord> records,
+            WriteConcern concern,
+            Duration timeout,
+            boolean prefixOnly,
+            AppendListener listener) {
         activity().note();
         if (!gate.rejects(records, listener)) {
-            appends.appendAll(records, concern, timeout, listener);
+            appends.appendAll(records, concern, timeout, prefixOnly, listener);
         }
     }
 
@@ -351,7 +359,8 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     /** Returns the status if only an event can give this replica work: it is healthy, nothing waits, and it has no periodic duty. */
     Optional<LogStatus> idleStatus() {
-        if (hasDuties()
+        if (PeriodicDuties.exist(state)
+                || dropping.isUnfinished()
                 || appends.hasWaiters()
                 || reads.hasWaiters()
                 || gate.refusal().isPresent()) {
@@ -368,18 +377,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
                         && status.health().isEmpty()
                 ? Optional.of(status)
                 : Optional.empty();
-    }
-
-    private boolean hasDuties() {
-        StateFacts facts = state.facts();
-        return state.isWitness()
-                || state.feed().hasSinks()
-                || state.timers().pending() > 0
-                || dropping.isUnfinished()
-                || !facts.slots().isEmpty()
-                || !facts.objects().equals(Listing.EMPTY)
-                || facts.standing().standby()
-                || !facts.standing().guard().equals(ShardGuard.ABSENT);
     }
 
     /** Has the state rebuilt from the checkpoint and the log. If those are damaged too, the reopening reports that. */

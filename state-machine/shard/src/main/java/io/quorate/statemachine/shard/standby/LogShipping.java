@@ -53,6 +53,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -372,7 +373,21 @@ public final class LogShipping implements ShardShipping {
     }
 
     @Override
+    public OptionalInt trimsSinceVersion() {
+        return state.application().trimsSinceVersion();
+    }
+
+    @Override
     public CompletableFuture<AppendOutcome> changeKeys(KeysCommand command, Duration timeout) {
+        boolean known = appends.isCurrent(); // This comes first, because the apply version may be raised meanwhile.
+        if (command.operation() != KeysCommand.Operation.ACCEPT_ALL && !state.canTrim()) {
+            return CompletableFuture.completedFuture(
+                    known
+                            ? new Rejected(
+                                    RejectReason.INVALID,
+                                    "the leader's build of the application has no trim at the shard's apply version")
+                            : ShardAppends.NOT_CURRENT);
+        }
         return system.append(command.record(), VersionSupport.OWNERSHIP, "changes of a shard's keys", timeout);
     }
 

@@ -34,6 +34,7 @@ public final class KeyDropping {
         boolean due = isUnfinished()
                 && nowNanos - notBeforeNanos >= 0
                 && appends.isCurrent()
+                && shard.state().canTrim()
                 && !shard.state().facts().standing().standby()
                 && !appends.lease().isFenced();
         if (due && busy.compareAndSet(false, true)) {

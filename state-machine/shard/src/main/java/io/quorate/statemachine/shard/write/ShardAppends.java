@@ -18,6 +18,8 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
@@ -28,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 
 /**
  * The write path of one shard's replica: takes or refuses appends, hands them to the engine in batches, and answers each once, when its
@@ -55,8 +58,13 @@ public final class ShardAppends {
     private final ShardTime time;
     private final LeaseGate lease;
     private final RetentionLimit retention;
+    private final Optional<AppendValidation> validation;
 
-    public ShardAppends(ShardContext shard, RetentionLimit retention) {
+    /** @param barrier the replica's read barrier */
+    public ShardAppends(
+            ShardContext shard,
+            RetentionLimit retention,
+            BiFunction<ReadConsistency, Duration, CompletableFuture<Lsn>> barrier) {
         this.retention = retention;
         this.shard = shard;
         this.group = shard.group();
@@ -75,6 +83,9 @@ public final class ShardAppends {
                 this::stamp,
                 this::submit,
                 node.executors().submissions());
+        this.validation = CommandCheck.of(
+                        shard.descriptor().shard(), shard.state().application())
+                .map(check -> new AppendValidation(shard, check, batcher, barrier));
         shard.metrics().gauge("batcher.queued.records", batcher::queued);
         shard.metrics().gauge("batcher.queued.bytes", batcher::queuedBytes);
         shard.metrics().gauge("batcher.in_flight", batcher::inFlight);
@@ -90,13 +101,18 @@ public final class ShardAppends {
     }
 
     /** As {@link io.quorate.statemachine.host.HostedShard#appendAll}. */
-    public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+    public void appendAll(
+            List<LogRecord> records,
+            WriteConcern concern,
+            Duration timeout,
+            boolean prefixOnly,
+            AppendListener listener) {
         boolean conditional = false;
         for (LogRecord record : records) {
             conditional |= record.isConditional();
         }
         if (!conditional) {
-            appendChecked(records, concern, timeout, listener);
+            appendChecked(records, concern, timeout, prefixOnly, listener);
             return;
         }
         List<LogRecord> allowed = new ArrayList<>(records.size());
@@ -110,7 +126,8 @@ public final class ShardAppends {
                 allowed.add(records.get(i));
             }
         }
-        appendChecked(allowed, concern, timeout, (at, outcome) -> listener.completed(positions[at], outcome));
+        appendChecked(
+                allowed, concern, timeout, prefixOnly, (at, outcome) -> listener.completed(positions[at], outcome));
     }
 
     /** A replica of an earlier build would halt at a condition, so none may reach a log below feature level 9. */
@@ -128,7 +145,12 @@ public final class ShardAppends {
     }
 
     /** Appends records whose conditions this log may hold. */
-    void appendChecked(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
+    void appendChecked(
+            List<LogRecord> records,
+            WriteConcern concern,
+            Duration timeout,
+            boolean prefixOnly,
+            AppendListener listener) {
         long deadline = System.nanoTime() + timeout.toNanos();
         List<PendingAppend> appends = new ArrayList<>(records.size());
         boolean internal = false;
@@ -147,17 +169,24 @@ public final class ShardAppends {
         if (concern instanceof WriteConcern.Quorum || concern.equals(WriteConcern.ALL)) {
             group.hurry();
         }
-        enqueue(
-                appends,
-                internal
-                        ? Optional.of(new Rejected(RejectReason.INVALID, "only replicas append records of this kind"))
-                        : tooWide(concern)
-                                .or(() -> refusal(records))
-                                .or(this::following)
-                                .or(this::belowOwnStateLevel)
-                                .or(lease::refusal)
-                                .or(() -> retention.refusal().filter(limit -> !new ReserveUse(shard).admits(records)))
-                                .or(() -> backPressure));
+        Optional<Rejected> refusal = internal
+                ? Optional.of(new Rejected(RejectReason.INVALID, "only replicas append records of this kind"))
+                : admission(records, concern);
+        if (validation.isPresent() && refusal.isEmpty()) {
+            validation.get().append(appends, prefixOnly, () -> admission(records, concern));
+        } else {
+            enqueue(appends, refusal);
+        }
+    }
+
+    private Optional<Rejected> admission(List<LogRecord> records, WriteConcern concern) {
+        return tooWide(concern)
+                .or(() -> refusal(records))
+                .or(this::following)
+                .or(this::belowOwnStateLevel)
+                .or(lease::refusal)
+                .or(() -> retention.refusal().filter(limit -> !new ReserveUse(shard).admits(records)))
+                .or(() -> backPressure);
     }
 
     /** A key for which there is no room may be one that was dropped after its write was applied. */

@@ -85,7 +85,7 @@ public final class TimerFiring {
         CompletableFuture<List<AppendOutcome>> all = new CompletableFuture<>();
         AppendOutcome[] outcomes = new AppendOutcome[records.size()];
         AtomicInteger open = new AtomicInteger(outcomes.length);
-        appends.appendChecked(records, WriteConcern.MAJORITY, TIMEOUT, (position, outcome) -> {
+        appends.appendChecked(records, WriteConcern.MAJORITY, TIMEOUT, false, (position, outcome) -> {
             outcomes[position] = outcome;
             if (open.decrementAndGet() == 0) {
                 all.complete(List.of(outcomes));

@@ -1,0 +1,298 @@
+package io.quorate.cli.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.Main;
+import io.quorate.cli.process.FreePorts;
+import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.app.ShardListener;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.OrderedWriter;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.apply.BatchSequencer;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.SliceLimits;
+import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.log.WriterId;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An application's check before logging, and its part in a split, on real nodes. */
+@Tag("integration")
+class ValidateAndTrimTest {
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final String HOUR = " 3600000";
+
+    private final List<Integer> ports = FreePorts.pick(4);
+    private final List<QuorateServer> servers = new ArrayList<>();
+    private final List<Leases.Build> builds = List.of(new Leases.Build(), new Leases.Build());
+    /** The expiries that the listeners on the first node have heard of, each after its shard's name. */
+    private final List<String> announced = new CopyOnWriteArrayList<>();
+
+    private QuorateClient client;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeEach
+    void start() throws IOException {
+        for (int index = 0; index < 2; index++) {
+            String name = "n" + (index + 1);
+            Leases.Build build = builds.get(index);
+            servers.add(QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
+                            .application(() -> new Leases(build))
+                            .application(() -> new Leases.Own(build))
+                            .memory(RocksDbMemory.local()))
+                    .http(address(2 + index))
+                    .failover()
+                    .drainTimeout(Duration.ofMillis(1))
+                    .start());
+        }
+        try (ClusterAdmin admin = ClusterAdmin.of(address(0))) {
+            admin.init(1);
+        }
+        quorate(0, "nodes add " + address(1));
+        client = QuorateClient.create(ClientConfig.of(address(0)).withTimeout(PATIENCE));
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        client.close();
+        for (QuorateServer server : servers) {
+            server.close();
+        }
+    }
+
+    private String address(int index) {
+        return "127.0.0.1:" + ports.get(index);
+    }
+
+    private String quorate(int status, String line) {
+        String[] arguments = (line + " --server " + address(0)).split(" ");
+        StringWriter text = new StringWriter();
+        PrintWriter out = new PrintWriter(text, true);
+        assertThat(Main.commandLineFor(arguments).setOut(out).setErr(out).execute(arguments))
+                .as("%s: %s", line, text)
+                .isEqualTo(status);
+        return text.toString();
+    }
+
+    private void apply(String topology) throws IOException {
+        quorate(0, "topology apply " + Files.writeString(directory.resolve("topology.yaml"), topology) + " --yes");
+    }
+
+    private void create(String engine, String application, String voters) throws IOException {
+        apply("{shards: {s: {voters: [%s], consensus: %s, application: %s}}, routes: {r: {ranges: [{shard: s}]}}}"
+                .formatted(voters, engine, application));
+    }
+
+    private ShardClient shard(String name) {
+        return client.shard(new ShardId(name));
+    }
+
+    private HostedShard replica(String shard) {
+        return servers.get(0)
+                .node()
+                .host()
+                .orElseThrow()
+                .find(new ShardId(shard))
+                .orElseThrow();
+    }
+
+    private Committed take(String shard, String lease) {
+        return (Committed) shard(shard).appendAndWait(Bytes.utf8("take " + lease));
+    }
+
+    private String keys(String shard) {
+        return shard(shard).queryAndWait(Bytes.EMPTY).value().utf8();
+    }
+
+    private void listen(String... shards) {
+        for (String shard : shards) {
+            servers.get(0).node().listen(new ShardId(shard), new ShardListener.OfEntries() {
+                @Override
+                public void applied(LogEntry entry, ApplyResult result) {
+                    if (entry.record().timer().isPresent()) {
+                        announced.add(shard + " " + entry.payload().utf8());
+                    }
+                }
+
+                @Override
+                public void gap(Lsn resumesAfter) {}
+            });
+        }
+    }
+
+    /** A listener hears entries in order, so it has heard all earlier ones when this returns. */
+    private void expire(String shard, String key) {
+        take(shard, key + " 0");
+        await().atMost(PATIENCE).until(() -> announced.contains(shard + " expire " + key));
+    }
+
+    private void awaitKeys(String shard, String keys) {
+        await().atMost(PATIENCE).untilAsserted(() -> assertThat(keys(shard)).isEqualTo(keys));
+        await().atMost(PATIENCE).until(() -> replica(shard).shipping().timers().pending() == keys.split(" ").length);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft,own", "paxos,rows"})
+    void halvesDropWhatIsNotTheirsAndAnnounceNothingAgain(String engine, String application) throws IOException {
+        listen("s", "s-a", "s-b", "copy");
+        create(engine, application, "n1, n2");
+        quorate(0, "archive start s " + directory.resolve("archive"));
+        List.of("a", "g", "n", "z").forEach(key -> take("s", key + HOUR));
+        IntStream.range(0, 44).forEach(i -> take("s", "e" + i + " 0"));
+        expire("s", "last");
+
+        assertThat(quorate(0, "shards split s --at m --yes --archive " + directory.resolve("halves")))
+                .doesNotContain("shards trim");
+        quorate(0, "restore copy --archive " + directory.resolve("archive") + " --nodes n1");
+        expire("s-a", "b");
+        expire("s-b", "y");
+        expire("copy", "c");
+
+        assertThat(announced).hasSize(45 + 3);
+        awaitKeys("s-a", "a g");
+        awaitKeys("s-b", "n z");
+        quorate(0, "shards split s-a --at f --into one,two --yes --archive " + directory.resolve("quarters"));
+        awaitKeys("two", "g");
+        quorate(0, "verify two");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft,rows", "paxos,own"})
+    void aHalfKeepsItsDataUntilEveryBuildTrimsAndAnOperatorAsks(String engine, String application) throws IOException {
+        builds.get(1).trimsSince = OptionalInt.empty();
+        create(engine, application, "n1, n2");
+        List.of("a", "g", "n", "z").forEach(key -> take("s", key + HOUR));
+
+        assertThat(quorate(0, "shards split s --at m --yes")).contains("quorate shards trim s-a", "[n2]");
+        assertThat(quorate(3, "shards trim s-a --yes")).contains("[n2]");
+        builds.forEach(build -> build.trimsSince = OptionalInt.of(2));
+        assertThat(quorate(3, "shards trim s-a --yes")).contains("shards upgrade");
+        builds.forEach(build -> build.trimsSince = OptionalInt.of(1));
+        assertThat(keys("s-a")).isEqualTo("a g n z");
+
+        quorate(0, "shards trim s-a --yes");
+        assertThat(keys("s-a")).isEqualTo("a g");
+        quorate(0, "verify s-a");
+
+        apply("routes: {q: {hash: [s-b]}}");
+        assertThat(quorate(3, "shards split s-b --at t --yes")).contains("hash");
+        quorate(0, "shards trim s-b --yes");
+        assertThat(keys("s-b")).isEqualTo("a g n z");
+    }
+
+    private static void assertInvalid(AppendOutcome outcome, String message) {
+        assertThat(outcome).isInstanceOfSatisfying(Rejected.class, rejected -> {
+            assertThat(rejected.reason()).isEqualTo(RejectReason.INVALID);
+            assertThat(rejected.message()).contains(message).hasSizeLessThan(2000);
+        });
+    }
+
+    /** Appends 200 commands without waiting, of which every tenth is bad. */
+    private static List<AppendOutcome> pipeline(
+            String prefix, Function<Bytes, CompletableFuture<AppendOutcome>> append) {
+        List<CompletableFuture<AppendOutcome>> sent = IntStream.range(0, 200)
+                .mapToObj(i -> append.apply(Bytes.utf8(i % 10 == 9 ? "bad" : "take " + prefix + i + HOUR)))
+                .toList();
+        return sent.stream().map(CompletableFuture::join).toList();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"raft,rows", "paxos,own"})
+    void aBadCommandIsRejectedWithoutAnLsn(String engine, String application) throws IOException {
+        create(engine, application, "n1");
+        Lsn before = take("s", "a 0").lsn();
+        await().atMost(PATIENCE).until(() -> keys("s").isEmpty()); // The check would reject the timer's command.
+
+        assertInvalid(shard("s").appendAndWait(Bytes.utf8("bad")), "no such command: bad");
+        assertInvalid(shard("s").appendAndWait(Bytes.utf8("x".repeat(100_000)), WriteConcern.ONE, PATIENCE), "xxx...");
+        assertInvalid(shard("s").appendAndWait(Bytes.utf8("crash")), "StackOverflowError");
+        take("s", "b" + HOUR);
+        assertThat(replica("s")
+                        .tail(before, SliceLimits.DEFAULT, PATIENCE)
+                        .join()
+                        .entries())
+                .filteredOn(entry -> entry.kind() == EntryKind.USER)
+                .extracting(entry -> entry.payload().utf8())
+                .containsExactly("take a 0", "expire a", "take b" + HOUR);
+        new ApiCaller(HttpClient.newHttpClient(), "http://" + address(3), new OpenApiDocument(), Map.of())
+                .with("Content-Type", "application/octet-stream")
+                .send("POST", "shards/s/entries", "bad".getBytes(StandardCharsets.UTF_8))
+                .expect(400, "no such command: bad");
+        assertThat(quorate(3, "app append s bad")).contains("no such command: bad", "INVALID", "not applied");
+
+        List<AppendOutcome> mixed = pipeline("m", shard("s")::append);
+        IntStream.range(0, 20).forEach(i -> assertInvalid(mixed.get(10 * i + 9), "bad"));
+        assertThat(mixed.stream().filter(Committed.class::isInstance).map(it -> ((Committed) it).lsn()))
+                .hasSize(180)
+                .isSorted();
+
+        OrderedWriter writer = client.orderedWriter(new ShardId("s"));
+        List<AppendOutcome> ordered = pipeline("o", writer::append);
+        assertInvalid(ordered.get(9), "bad");
+        assertThat(ordered.subList(9, 200)).allMatch(Rejected.class::isInstance);
+        assertThat(keys("s").split(" ")).filteredOn(key -> key.startsWith("o")).hasSize(9);
+        checkRepeats();
+    }
+
+    private void checkRepeats() {
+        Bytes command = Bytes.utf8("take once" + HOUR);
+        ShardClient keyed = shard("s").idempotent(new IdempotencyKey("once"));
+        assertInvalid(keyed.appendAndWait(Bytes.utf8("bad")), "bad");
+        AppendOutcome first = keyed.appendAndWait(command);
+        Committed opened = (Committed)
+                direct(LogRecord.sessionless(EntryKind.SESSION_OPEN, BatchSequencer.sessionOpenPayload(600_000)));
+        WriterId session = new WriterId(opened.lsn().value());
+        LogRecord sent = LogRecord.of(EntryKind.USER, session, 1, 0, command);
+        AppendOutcome answer = direct(sent);
+
+        builds.get(0).rejectsAll = true;
+
+        assertThat(keyed.appendAndWait(command)).isInstanceOf(Committed.class).isEqualTo(first);
+        assertThat(direct(sent)).isInstanceOf(Committed.class).isEqualTo(answer);
+        assertInvalid(direct(LogRecord.of(EntryKind.USER, session, 2, 0, command)), "no such command");
+    }
+
+    private AppendOutcome direct(LogRecord record) {
+        return replica("s").append(record, WriteConcern.MAJORITY, PATIENCE).join();
+    }
+}

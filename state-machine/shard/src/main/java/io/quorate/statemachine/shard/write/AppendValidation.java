@@ -1,0 +1,141 @@
+package io.quorate.statemachine.shard.write;
+
+import io.quorate.statemachine.shard.ShardContext;
+import io.quorate.statemachine.shard.batch.PendingAppend;
+import io.quorate.statemachine.shard.batch.RaftBatcher;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.RejectReason;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Keeps the commands that the application rejects out of the log. Such a command may repeat one that passed the check of another build or
+ * apply version. It is therefore rejected only once this replica has all committed entries, and they do not show it. Thread-safe.
+ */
+final class AppendValidation {
+    /** Clients of every release send an append again after this reason, to the same leader. */
+    private static final Rejected SEND_AGAIN =
+            new Rejected(RejectReason.QUEUE_FULL, "it has to wait for the outcome of an earlier append");
+
+    private record Objection(PendingAppend append, Rejected rejected) {}
+
+    private record InSession(long writer, long sequence) {}
+
+    private final ShardContext shard;
+    private final CommandCheck check;
+    private final RaftBatcher batcher;
+    private final BiFunction<ReadConsistency, Duration, CompletableFuture<Lsn>> barrier;
+
+    AppendValidation(
+            ShardContext shard,
+            CommandCheck check,
+            RaftBatcher batcher,
+            BiFunction<ReadConsistency, Duration, CompletableFuture<Lsn>> barrier) {
+        this.shard = shard;
+        this.check = check;
+        this.batcher = batcher;
+        this.barrier = barrier;
+    }
+
+    /**
+     * Queues the appends that pass, in order, and answers the others.
+     *
+     * @param prefixOnly true if no append may be logged after one that is rejected
+     * @param refusal says why the shard takes no appends at the moment
+     */
+    void append(List<PendingAppend> group, boolean prefixOnly, Supplier<Optional<Rejected>> refusal) {
+        int version = applyVersion();
+        List<PendingAppend> passed = new ArrayList<>(group.size());
+        List<Objection> objections = new ArrayList<>(0);
+        for (PendingAppend append : group) {
+            Optional<Rejected> objection = check.objection(append.record(), version);
+            if (objection.isPresent()) {
+                objections.add(new Objection(append, objection.get()));
+            } else if (prefixOnly && !objections.isEmpty()) {
+                append.answer(SEND_AGAIN);
+            } else {
+                passed.add(append);
+            }
+        }
+        if (!passed.isEmpty()) {
+            batcher.append(passed);
+        }
+        if (!objections.isEmpty()) {
+            settle(objections, version, refusal);
+        }
+    }
+
+    private int applyVersion() {
+        return shard.state().facts().versions().applyVersion();
+    }
+
+    private void settle(List<Objection> objections, int version, Supplier<Optional<Rejected>> refusal) {
+        // This comes before the barrier, so that an attempt that has left the batcher shows in the state.
+        Predicate<LogRecord> underWay = sameWriteAs(batcher.records(sameWriteAs(recordsOf(objections))));
+        Duration remaining = Duration.ofNanos(objections.get(0).append().deadlineNanos() - System.nanoTime());
+        barrier.apply(ReadConsistency.LINEARIZABLE, remaining)
+                .thenRunAsync(
+                        () -> answer(objections, underWay, refusal.get().or(() -> outdated(version))),
+                        shard.node().executors().workers())
+                .exceptionally(failure -> {
+                    Rejected unknown = new Rejected(
+                            RejectReason.UNAVAILABLE,
+                            "the application rejects the command, but this replica cannot tell whether it repeats an earlier one");
+                    objections.forEach(objection -> objection.append().answer(unknown));
+                    return null;
+                });
+    }
+
+    /** A new leader may have checked by a version that its log had already left. */
+    private Optional<Rejected> outdated(int version) {
+        return version == applyVersion() ? Optional.empty() : Optional.of(SEND_AGAIN);
+    }
+
+    private static List<LogRecord> recordsOf(List<Objection> objections) {
+        return objections.stream().map(objection -> objection.append().record()).toList();
+    }
+
+    private static Predicate<LogRecord> sameWriteAs(List<LogRecord> records) {
+        Set<InSession> sequences = new HashSet<>();
+        Set<Bytes> keys = new HashSet<>();
+        for (LogRecord record : records) {
+            sequences.add(new InSession(record.writer(), record.sequence()));
+            record.keyDigest().ifPresent(keys::add);
+        }
+        return record -> record.writer() != 0 && sequences.contains(new InSession(record.writer(), record.sequence()))
+                || record.keyDigest().filter(keys::contains).isPresent();
+    }
+
+    /** A repeat goes to the log like any other, where it gets its first result and no LSN. */
+    private void answer(List<Objection> objections, Predicate<LogRecord> underWay, Optional<Rejected> refusal) {
+        if (refusal.isPresent()) {
+            objections.forEach(objection -> objection.append().answer(refusal.get()));
+            return;
+        }
+        Set<LogRecord> repeats = shard.state().reader().repeats(recordsOf(objections));
+        List<PendingAppend> known = new ArrayList<>(0);
+        for (Objection objection : objections) {
+            PendingAppend append = objection.append();
+            if (repeats.contains(append.record())) {
+                known.add(append);
+            } else {
+                append.answer(underWay.test(append.record()) ? SEND_AGAIN : objection.rejected());
+            }
+        }
+        if (!known.isEmpty()) {
+            batcher.append(known);
+        }
+    }
+}
