@@ -184,6 +184,8 @@ class DroppedVersionTest {
         write();
         deploy(SECOND, "n3");
         awaitMarks(SHARD, "n3", "112");
+        await("n3 answers again").atMost(Nodes.PATIENCE).until(() -> admin.typed().versionNeeds().stream()
+                .allMatch(VersionNeed::known));
         assertThat(admin.typed().versionNeeds()).isEmpty();
         deploy(SECOND, "n3");
         write();
