@@ -193,6 +193,13 @@ class SequenceScenariosTest {
         check("lost-file", "init 3 3; create s paxos a1,a2,a3; image a1; put-file s; rollback a1; wipe a2; repair");
     }
 
+    @Test
+    void aNodeThatMovesRightAfterItsRefillIsFound() {
+        check(
+                "moved-after-refill",
+                "init 3 3; create s raft a1,a2,a3; enable-failover; wipe a4; await-failover; move-node a4");
+    }
+
     private static void check(String name, String text) {
         List<OperatorStep> steps = OperatorStep.parseAll(text);
 

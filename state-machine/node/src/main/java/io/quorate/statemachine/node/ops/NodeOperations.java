@@ -142,7 +142,12 @@ public final class NodeOperations implements AdminHandler {
     private void serveMetadata() {
         serve(NodeOps.LIST, request -> nodes().list());
         serve(NodeOps.STANDING, request -> nodes().standing(request.peer()));
-        serve(NodeOps.REGISTER, request -> nodes().register(request));
+        serve(NodeOps.REGISTER, request -> {
+            NodeRecord registered = nodes().register(request);
+            shards().addressExchange().ifPresent(exchange -> exchange.introduce(registered.address())
+                    .join());
+            return registered;
+        });
         serve(NodeOps.PLACE, request -> nodes().place(request));
         serve(NodeOps.USE, request -> nodes().use(request));
         serve(NodeOps.REMOVE, request -> nodes().remove(request));

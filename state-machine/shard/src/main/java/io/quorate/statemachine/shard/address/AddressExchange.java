@@ -192,6 +192,20 @@ public final class AddressExchange implements AutoCloseable {
         });
     }
 
+    /**
+     * Sends this node's table to a node that has just joined. Until it has one, that node knows no other, and could not announce a move.
+     *
+     * @return completes within seconds, also if the node does not answer; the rounds then reach it later
+     */
+    public CompletableFuture<Void> introduce(String address) {
+        if (!started || address.equals(settings.advertised())) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return call(address, book.tableOf(own).encode(), CALL_TIMEOUT)
+                .thenAccept(table -> execute(() -> answered(address, table)))
+                .exceptionally(silent -> null);
+    }
+
     private Map<PeerId, String> recorded() {
         Map<PeerId, String> recorded = new HashMap<>(registered);
         owner.members().forEach(member -> recorded.put(member.id(), member.address()));

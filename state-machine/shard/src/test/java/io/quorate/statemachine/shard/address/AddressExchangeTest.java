@@ -50,12 +50,14 @@ class AddressExchangeTest {
     private final class Host implements PeerTransport, AddressExchange.Owner {
         private final AddressBook book = new AddressBook();
         private final String address;
+        private final boolean member;
         private final AddressExchange exchange;
         private volatile Receiver receiver;
         private volatile Optional<String> refusal;
 
         Host(Peer peer, String disk, String address, String... seeds) throws IOException {
             this.address = address;
+            this.member = List.of(A, B, C).contains(peer);
             Path data = Files.createDirectories(directory.resolve(disk));
             exchange = new AddressExchange(
                     peer.id(), new AddressExchange.Settings(address, List.of(seeds)), data, book, this, this);
@@ -100,7 +102,7 @@ class AddressExchangeTest {
 
         @Override
         public Collection<Peer> members() {
-            return List.of(A, B, C);
+            return member ? List.of(A, B, C) : List.of();
         }
 
         @Override
@@ -149,6 +151,19 @@ class AddressExchangeTest {
         assertThat(a.book.accept(new AddressClaim(B.id(), "b:2", 1)))
                 .as("a late rumour")
                 .isFalse();
+    }
+
+    @Test
+    void aNodeWithoutShardsCanMoveRightAfterItsIntroduction() throws IOException {
+        Peer spare = new Peer(PeerId.parse("d.0000000000000004"), "d:1", Role.VOTER);
+        Host a = new Host(A, "a", "a:1");
+        Host joined = new Host(spare, "d", "d:1");
+
+        a.exchange.introduce("d:1").join();
+        joined.stop();
+        new Host(spare, "d", "d:2");
+
+        a.awaitAt(spare, "d:2");
     }
 
     @Test
