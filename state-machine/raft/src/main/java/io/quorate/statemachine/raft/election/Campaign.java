@@ -6,6 +6,7 @@ import io.quorate.statemachine.shard.lifecycle.FirstState;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
@@ -40,18 +41,17 @@ public final class Campaign {
         if (!still || shard.health().problem().isPresent()) {
             return;
         }
-        TermIndex last = view.log().getLastEntryTermIndex();
-        if (last == null) {
+        Optional<TermIndex> last = view.lastEntry();
+        if (last.isEmpty()) {
             return;
         }
         log.info("[{}] the leader {} has ended, resigned or fallen silent; campaigning", view.self(), leader);
-        begin(leader, last.toProto());
+        begin(leader, last.get().toProto());
     }
 
     /** Begins the first election of a group that was just founded; a no-op if there has been one. Waits for the disk. */
     public void first() {
-        boolean preloaded =
-                view.log().getLastEntryTermIndex() == null && view.log().getSnapshotIndex() == FirstState.INDEX;
+        boolean preloaded = view.lastEntry().isEmpty() && view.log().getSnapshotIndex() == FirstState.INDEX;
         if (view.leader().isEmpty()
                 && view.term() == (preloaded ? FirstState.TERM : 0)
                 && shard.health().problem().isEmpty()) {
@@ -67,9 +67,7 @@ public final class Campaign {
                     .get()
                     .getServerRpc()
                     .startLeaderElection(request(
-                            view.self(),
-                            heir,
-                            view.log().getLastEntryTermIndex().toProto()));
+                            view.self(), heir, view.lastEntry().orElseThrow().toProto()));
         } catch (IOException e) {
             log.debug("[{}] {} cannot be told to campaign", view.self(), heir, e);
         }

@@ -84,6 +84,20 @@ public final class RaftView implements GroupView {
         return open().orElseThrow(() -> new GroupClosedException(group.toString()));
     }
 
+    /**
+     * Returns the term and index of the log's last entry, if it has one.
+     *
+     * @throws GroupClosedException also while the group closes, because Ratis closes the log before the group says so
+     */
+    public Optional<TermIndex> lastEntry() {
+        RaftLog raftLog = log();
+        try {
+            return Optional.ofNullable(raftLog.getLastEntryTermIndex());
+        } catch (IllegalStateException closed) {
+            throw new GroupClosedException(group.toString());
+        }
+    }
+
     @Override
     public PeerId self() {
         if (self.isEmpty()) {

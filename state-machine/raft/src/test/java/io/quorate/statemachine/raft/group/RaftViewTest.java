@@ -1,8 +1,10 @@
 package io.quorate.statemachine.raft.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.wal.engine.GroupClosedException;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -51,9 +53,18 @@ class RaftViewTest {
         assertThat(view.peers()).isEmpty();
     }
 
+    @Test
+    void aLogThatClosedBeforeItsDivisionCountsAsAClosedGroup() {
+        RaftView view = view(() -> configuration("n1.00000000deadbeef"), () -> LifeCycle.State.CLOSING);
+
+        assertThatThrownBy(view::lastEntry).isInstanceOf(GroupClosedException.class);
+    }
+
     /** Of a division in Ratis' list of groups. */
     private static RaftView view(Supplier<RaftConfiguration> configuration, Supplier<LifeCycle.State> state) {
-        RaftLog log = answering(RaftLog.class, "none", () -> null);
+        RaftLog log = answering(RaftLog.class, "getLastEntryTermIndex", () -> {
+            throw new IllegalStateException("the log is closed");
+        });
         DivisionInfo info = answering(DivisionInfo.class, "getLifeCycleState", state);
         RaftServer.Division division = (RaftServer.Division) Proxy.newProxyInstance(
                 RaftViewTest.class.getClassLoader(),
