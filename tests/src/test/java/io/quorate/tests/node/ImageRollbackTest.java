@@ -3,6 +3,8 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
@@ -12,6 +14,7 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -94,6 +97,45 @@ class ImageRollbackTest {
         }
         assertThat(ReplicaComparisons.differing(nodes.data(2)) + ReplicaComparisons.differing(nodes.data(3)))
                 .isZero();
+    }
+
+    /**
+     * The transfers put the write at a later index and term than the voters reach, so no comparison finds the fork. The logs conflict
+     * only in runs where a split vote gives their next entries different terms.
+     */
+    @Test
+    void votersThatHaveOnlyElectedALeaderSinceTheForkFollowTheOnlyCopy() throws IOException {
+        ShardId raft = shards.get(0);
+        nodes.start(3);
+        put("common");
+        nodes.stop(2, 3);
+        DurableFiles.deleteTree(directory.resolve("image"));
+        Nodes.image(nodes.data(2), directory.resolve("image"));
+        nodes.start(2);
+        for (String leader : List.of("n1", "n2", "n1", "n2", "n1", "n2", "n1")) {
+            nodes.admin.transferLeadership(raft, new NodeId(leader));
+        }
+        nodes.put(raft, "late");
+        nodes.stop(1);
+        rollBack();
+        nodes.start(2, 3);
+        assertThat(has(raft, "late")).isFalse();
+        await().atMost(Nodes.PATIENCE)
+                .until(() -> nodes.status(2, raft).appliedIndex()
+                        == nodes.status(3, raft).appliedIndex());
+        nodes.start(1);
+
+        await().atMost(Nodes.PATIENCE).until(() -> nodes.status(1, raft).leads());
+        nodes.put(raft, "after");
+        assertThat(has(raft, "late")).isTrue();
+        assertThat(Stream.of(1, 2, 3).flatMap(node -> nodes.setAside(node, raft).stream()))
+                .isEmpty();
+    }
+
+    private boolean has(ShardId shard, String key) {
+        try (QuorateClient client = nodes.client()) {
+            return KvClient.of(client.shard(shard)).get(Bytes.utf8(key)).isPresent();
+        }
     }
 
     @Test

@@ -72,10 +72,13 @@ public final class GroupDurability implements ApplyLedger {
 
     /** Has a guard check this group's votes and truncations. Must be called after the log is open, and before the group runs. */
     public void guardBy(LogGuard guard) throws IOException {
-        group.check(new RollbackCheck(guard, CommittedFloor.read(current).orElse(-1), index -> {
-            TermIndex entry = isClosing() ? null : division.getRaftLog().getTermIndex(index);
-            return entry == null ? -1 : entry.getTerm();
-        }));
+        group.check(
+                new RollbackCheck(guard, CommittedFloor.read(current).orElse(-1), this::termAt, this::committedIndex));
+    }
+
+    private long termAt(long index) {
+        TermIndex entry = isClosing() ? null : division.getRaftLog().getTermIndex(index);
+        return entry == null ? -1 : entry.getTerm();
     }
 
     public GroupSync group() {

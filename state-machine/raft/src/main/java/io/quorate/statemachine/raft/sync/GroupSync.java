@@ -340,7 +340,11 @@ public final class GroupSync {
     /** @throws SyncFailedException if a request or a granted vote could destroy committed entries */
     void checkRollback(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {
-            rollback.beforeAppend(append, promised.term());
+            if (!rollback.beforeAppend(append, promised.term())) {
+                synchronized (this) {
+                    throw mustReopen("has committed only elections since its log forked from the leader's");
+                }
+            }
         } else if (message instanceof InstallSnapshotRequestProto install) {
             rollback.beforeInstall(install, promised.term());
         } else if (message instanceof RequestVoteReplyProto vote

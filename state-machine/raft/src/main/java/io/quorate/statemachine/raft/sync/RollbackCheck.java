@@ -2,7 +2,9 @@ package io.quorate.statemachine.raft.sync;
 
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.LogGuard;
+import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
+import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -13,23 +15,48 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  *
  * @param floor the {@link CommittedFloor} when the group was opened
  * @param termAt the term of an entry in this replica's log; negative if it has none there
+ * @param committed the index up to which Ratis refuses to truncate the log
  */
-public record RollbackCheck(LogGuard guard, long floor, LongUnaryOperator termAt) {
-    static final RollbackCheck NONE = new RollbackCheck(LogGuard.NONE, -1, index -> -1);
+public record RollbackCheck(LogGuard guard, long floor, LongUnaryOperator termAt, LongSupplier committed) {
+    static final RollbackCheck NONE = new RollbackCheck(LogGuard.NONE, -1, index -> -1, () -> -1);
 
-    /** A leader of an earlier term than this replica's may lack committed entries, and Ratis refuses it. */
-    void beforeAppend(AppendEntriesRequestProto append, long term) {
+    /**
+     * Checks a leader's entries. A leader of an earlier term than this replica's may lack committed entries, and Ratis refuses it.
+     *
+     * <p>Voters that have forked the log but have only elected leaders lose nothing by a truncation, and no comparison of their writes
+     * finds that fork. They give those entries up, because the leader could otherwise never commit.
+     *
+     * @return false if the group must be opened again first, so that Ratis forgets what it has committed
+     */
+    boolean beforeAppend(AppendEntriesRequestProto append, long term) {
+        long kept = committed.getAsLong();
+        long last = Math.max(floor, kept);
         for (LogEntryProto entry : append.getEntriesList()) {
-            if (entry.getIndex() > floor || append.getLeaderTerm() < term) {
-                return;
+            long index = entry.getIndex();
+            if (index > last || append.getLeaderTerm() < term) {
+                return true;
             }
-            long own = termAt.applyAsLong(entry.getIndex());
-            if (own >= 0 && own != entry.getTerm()) {
-                guard.forkedAt(entry.getIndex());
-                throw new SyncFailedException(
-                        "this replica has applied another entry at index " + entry.getIndex(), null);
+            long own = termAt.applyAsLong(index);
+            if (own < 0 || own == entry.getTerm()) {
+                continue;
             }
+            boolean onlyElections = LongStream.rangeClosed(index, last).allMatch(this::beginsTerm);
+            if (index > floor) {
+                return !onlyElections;
+            }
+            if (onlyElections && index > kept) {
+                return true;
+            }
+            guard.forkedAt(index);
+            throw new SyncFailedException("this replica has applied another entry at index " + index, null);
         }
+        return true;
+    }
+
+    /** A leader's first entry only repeats the configuration. */
+    private boolean beginsTerm(long index) {
+        long before = termAt.applyAsLong(index - 1);
+        return before >= 0 && termAt.applyAsLong(index) > before;
     }
 
     void beforeInstall(InstallSnapshotRequestProto install, long term) {

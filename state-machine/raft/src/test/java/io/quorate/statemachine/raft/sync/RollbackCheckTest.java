@@ -6,30 +6,64 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.wal.engine.LogGuard;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.junit.jupiter.api.Test;
 
-/** The replica is in term 4, has applied up to index 5, and has only entries of term 2. */
+/** The replica is in term 4. Unless a test says otherwise, it has applied up to index 5, and has only entries of term 2. */
 class RollbackCheckTest {
-    private final List<Long> forks = new ArrayList<>();
-    private final RollbackCheck check = new RollbackCheck(
-            new LogGuard() {
-                @Override
-                public void forkedAt(long index) {
-                    forks.add(index);
-                }
-            },
-            5,
-            index -> 2);
+    /** Index 4 begins term 2 and index 5 term 3; index 6 is a write. */
+    private static final LongUnaryOperator ELECTIONS = index -> Math.max(1, Math.min(3, index - 2));
 
-    private void append(long leaderTerm, long term, long index) {
-        check.beforeAppend(
+    private final List<Long> forks = new ArrayList<>();
+    private RollbackCheck check = check(5, index -> 2, -1);
+
+    private RollbackCheck check(long floor, LongUnaryOperator termAt, long committed) {
+        LogGuard guard = new LogGuard() {
+            @Override
+            public void forkedAt(long index) {
+                forks.add(index);
+            }
+        };
+        return new RollbackCheck(guard, floor, termAt, () -> committed);
+    }
+
+    private boolean append(long leaderTerm, long term, long index) {
+        return check.beforeAppend(
                 AppendEntriesRequestProto.newBuilder()
                         .setLeaderTerm(leaderTerm)
                         .addEntries(LogEntryProto.newBuilder().setTerm(term).setIndex(index))
                         .build(),
                 4);
+    }
+
+    @Test
+    void committedElectionsAreGivenUpAfterTheGroupIsOpenedAgain() {
+        check = check(3, ELECTIONS, 5);
+        assertThat(append(4, 4, 4)).isFalse();
+
+        check = check(5, ELECTIONS, -1);
+        assertThat(append(4, 4, 4)).isTrue();
+        assertThat(forks).isEmpty();
+    }
+
+    @Test
+    void aWriteAfterThoseElectionsIsNeverGivenUp() {
+        check = check(3, ELECTIONS, 6);
+        assertThat(append(4, 4, 4)).as("Ratis goes on refusing it").isTrue();
+
+        check = check(6, ELECTIONS, -1);
+        assertThatThrownBy(() -> append(4, 4, 4)).isInstanceOf(SyncFailedException.class);
+        assertThat(forks).containsExactly(4L);
+    }
+
+    @Test
+    void anElectionInACheckpointCannotBeGivenUp() {
+        check = check(5, ELECTIONS, 4);
+
+        assertThatThrownBy(() -> append(4, 4, 4)).isInstanceOf(SyncFailedException.class);
+        assertThat(forks).containsExactly(4L);
     }
 
     @Test
