@@ -18,7 +18,12 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * @param committed the index up to which Ratis refuses to truncate the log
  */
 public record RollbackCheck(LogGuard guard, long floor, LongUnaryOperator termAt, LongSupplier committed) {
-    static final RollbackCheck NONE = new RollbackCheck(LogGuard.NONE, -1, index -> -1, () -> -1);
+    static final RollbackCheck NONE = new RollbackCheck(LogGuard.NONE, -1, index -> -1);
+
+    /** Creates a check for a group that has committed nothing since it was opened. */
+    public RollbackCheck(LogGuard guard, long floor, LongUnaryOperator termAt) {
+        this(guard, floor, termAt, () -> -1);
+    }
 
     /**
      * Checks a leader's entries. A leader of an earlier term than this replica's may lack committed entries, and Ratis refuses it.
