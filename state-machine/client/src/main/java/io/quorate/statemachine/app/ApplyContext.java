@@ -17,8 +17,8 @@ public interface ApplyContext {
 
     /**
      * Returns the wall-clock time of the entry that is being applied, in milliseconds since 1970: what its leader's clock showed, to
-     * within 50 ms. It is equal on all replicas, standbys and restores. It never goes back, so it stands still while a leader's clock is
-     * behind an earlier one. It includes outages and jumps of clocks, so use {@link LogEntry#timestampMillis} for leases and timers.
+     * within 50 ms. It is equal on all replicas, standbys and restores. It never goes back, so it stands still while the clock is
+     * set to an earlier time. It includes outages and jumps of clocks, so use {@link LogEntry#timestampMillis} for leases and timers.
      *
      * <p>It needs {@link Application#usesWallClock} and feature level 10. Without them, it advances only as cluster time does.
      */
