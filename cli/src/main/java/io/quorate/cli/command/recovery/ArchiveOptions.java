@@ -1,12 +1,11 @@
 package io.quorate.cli.command.recovery;
 
 import io.quorate.archive.s3.S3Access;
-import io.quorate.cli.backup.BackupPlace;
-import io.quorate.cli.backup.BackupReport;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.ArchivePlaces;
+import io.quorate.failover.backup.Backups;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -45,10 +44,10 @@ final class ArchiveOptions {
                 Optional.empty());
     }
 
-    BackupPlace backups(String place, BackupReport report) {
+    Backups backups(String place) {
         try {
-            return new BackupPlace(
-                    new ArchivePlaces(Optional.empty(), s3()).open(place), Optional.ofNullable(key), report);
+            Backups plain = Backups.in(new ArchivePlaces(Optional.empty(), s3()).open(place));
+            return key == null ? plain : plain.withKey(key);
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
         }

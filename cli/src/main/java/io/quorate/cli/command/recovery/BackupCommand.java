@@ -1,28 +1,28 @@
 package io.quorate.cli.command.recovery;
 
-import io.quorate.cli.backup.BackupCreation;
-import io.quorate.cli.backup.BackupManifest.SavedShard;
-import io.quorate.cli.backup.BackupPlace;
-import io.quorate.cli.backup.BackupReport;
-import io.quorate.cli.backup.BackupRestore;
-import io.quorate.cli.backup.StoredBackup;
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.ClusterOptions;
-import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Output;
+import io.quorate.failover.backup.BackupInfo;
+import io.quorate.failover.backup.BackupListener;
+import io.quorate.failover.backup.BackupResult;
+import io.quorate.failover.backup.Backups;
+import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ClusterId;
-import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
-import java.io.IOException;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.LongConsumer;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -37,28 +37,75 @@ import picocli.CommandLine.Parameters;
             "Each shard is consistent by itself, but different shards are copied at different moments."
         },
         footer = "  quorate backup create /mnt/backups",
-        subcommands = {BackupCommand.Create.class, BackupCommand.Verify.class, BackupCommand.Restore.class})
+        subcommands = {
+            BackupCommand.Create.class,
+            BackupCommand.ListAll.class,
+            BackupCommand.Verify.class,
+            BackupCommand.Restore.class
+        })
 public final class BackupCommand extends CommandGroup {
-    /** @param archive the state as {@code quorate restore --archive} takes it; a gossip shard has none */
-    record ShardSummary(ShardId shard, String consensus, long bytes, int files, Optional<String> archive) {
-        static ShardSummary of(SavedShard shard, StoredBackup backup) {
-            Consensus engine = shard.descriptor().consensus();
-            return new ShardSummary(
-                    shard.name(),
-                    engine.engine(),
-                    shard.sizeBytes(),
-                    shard.files().size(),
-                    shard.state().filter(state -> !engine.isMultiMaster()).map(backup::placeOf));
-        }
-    }
-
     record Summary(
             int number,
             ClusterId cluster,
             String started,
             long bytes,
-            List<ShardSummary> shards,
+            List<BackupInfo.Shard> shards,
             List<String> warnings) {}
+
+    record Listed(
+            int number,
+            String started,
+            boolean scheduled,
+            long bytes,
+            int shards,
+            boolean complete,
+            List<String> gaps) {
+        static Listed of(BackupInfo backup) {
+            return new Listed(
+                    backup.number(),
+                    time(backup.started()),
+                    backup.scheduled(),
+                    backup.sizeBytes(),
+                    backup.shards().size(),
+                    backup.isComplete(),
+                    backup.gaps());
+        }
+
+        String line() {
+            return "backup " + number + " of " + started + ": " + Amount.of(shards, "shard", "shards") + ", "
+                    + Amount.size(bytes) + (scheduled ? ", scheduled" : "")
+                    + (complete ? "" : ", incomplete: " + String.join("; ", gaps));
+        }
+    }
+
+    record Listing(List<Listed> backups) {}
+
+    static String time(Instant time) {
+        return time.truncatedTo(ChronoUnit.SECONDS).toString();
+    }
+
+    /** Shows progress and warnings. */
+    private record Progress(Output output) implements BackupListener {
+        @Override
+        public void step(String description) {
+            output.progress(description);
+        }
+
+        @Override
+        public void step(String description, long sizeBytes) {
+            step(description + ", " + Amount.size(sizeBytes));
+        }
+
+        @Override
+        public LongConsumer bytes(String verb) {
+            return ByteProgress.of(output, verb);
+        }
+
+        @Override
+        public void warning(String text) {
+            output.note("warning: " + Failures.plain(text));
+        }
+    }
 
     /** The options that name a place, and the output. */
     abstract static class OnPlace implements Callable<Integer> {
@@ -75,27 +122,27 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         Output output;
 
-        abstract void run(BackupPlace backups, BackupReport report) throws IOException;
-
-        @Override
-        public final Integer call() throws IOException {
-            BackupReport report = new BackupReport(output::progress, output::note);
-            run(storage.backups(place, report), report);
-            return report.exitCode().status();
+        Backups backups() {
+            return storage.backups(place).withListener(new Progress(output));
         }
 
-        void print(StoredBackup backup, List<SavedShard> shards, String result, BackupReport report) {
-            String started = Instant.ofEpochSecond(backup.manifest().startedMillis() / 1000)
-                    .toString();
-            long bytes = shards.stream().mapToLong(SavedShard::sizeBytes).sum();
-            List<ShardSummary> each =
-                    shards.stream().map(shard -> ShardSummary.of(shard, backup)).toList();
+        /** Returns the exit status. */
+        int print(BackupResult result, String outcome) {
+            BackupInfo backup = result.backup();
+            String started = time(backup.started());
             output.print(
                     AdminJson.write(new Summary(
-                            backup.number(), backup.manifest().cluster(), started, bytes, each, report.warnings())),
-                    "backup " + backup.number() + " of " + started + " is " + result + ": "
-                            + Amount.of(shards.size(), "shard", "shards") + ", " + Amount.size(bytes)
+                            backup.number(),
+                            backup.cluster(),
+                            started,
+                            backup.sizeBytes(),
+                            backup.shards(),
+                            result.warnings())),
+                    "backup " + backup.number() + " of " + started + " is " + outcome + ": "
+                            + Amount.of(backup.shards().size(), "shard", "shards") + ", "
+                            + Amount.size(backup.sizeBytes())
                             + "; each shard is consistent by itself");
+            return (result.partial() ? ExitCode.PARTLY : ExitCode.OK).status();
         }
     }
 
@@ -108,8 +155,8 @@ public final class BackupCommand extends CommandGroup {
                 description = "The backup in PLACE/backup-N. Default: the newest finished one.")
         private Integer number;
 
-        StoredBackup open(BackupPlace backups) throws IOException {
-            return backups.open(Optional.ofNullable(number));
+        Optional<Integer> number() {
+            return Optional.ofNullable(number);
         }
     }
 
@@ -126,15 +173,25 @@ public final class BackupCommand extends CommandGroup {
         private ClusterOptions cluster;
 
         @Override
-        void run(BackupPlace backups, BackupReport report) {
-            StoredBackup backup = cluster.admin(output::progress, admin -> {
-                try {
-                    return new BackupCreation(admin, backups, report).run();
-                } catch (IOException e) {
-                    throw new CommandFailure(ExitCode.FAILED, "the backup failed: " + Failures.text(e), e);
-                }
-            });
-            print(backup, backup.manifest().shards(), "written", report);
+        public Integer call() {
+            return print(cluster.admin(output::progress, backups()::create), "written");
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the finished backups in PLACE, the oldest first. It needs no cluster.",
+            footer = "  quorate backup list /mnt/backups")
+    static final class ListAll extends OnPlace {
+        @Override
+        public Integer call() {
+            List<Listed> all = backups().list().stream().map(Listed::of).toList();
+            output.print(
+                    AdminJson.write(new Listing(all)),
+                    all.isEmpty()
+                            ? "no backups"
+                            : all.stream().map(Listed::line).collect(Collectors.joining("\n")));
+            return ExitCode.OK.status();
         }
     }
 
@@ -144,10 +201,8 @@ public final class BackupCommand extends CommandGroup {
             footer = "  quorate backup verify /mnt/backups")
     static final class Verify extends OnBackup {
         @Override
-        void run(BackupPlace backups, BackupReport report) throws IOException {
-            StoredBackup backup = open(backups);
-            backup.verify(backup.manifest().shards(), report);
-            print(backup, backup.manifest().shards(), "intact", report);
+        public Integer call() {
+            return print(backups().verify(number()), "intact");
         }
     }
 
@@ -180,27 +235,11 @@ public final class BackupCommand extends CommandGroup {
         private boolean independent;
 
         @Override
-        void run(BackupPlace backups, BackupReport report) {
-            cluster.tls(); // A wrong option is reported before anything is read.
-            StoredBackup backup;
-            try {
-                backup = open(backups);
-            } catch (IOException e) {
-                throw BackupRestore.refusal(e);
-            }
-            BackupRestore.Scope scope =
-                    new BackupRestore.Scope(shards, !withoutFiles, !storage.hasEndpoint(), independent);
-            List<SavedShard> restored = cluster.admin(output::progress, admin -> {
-                try {
-                    return new BackupRestore(admin, backup, scope, report).run();
-                } catch (IOException e) {
-                    throw new CommandFailure(
-                            ExitCode.FAILED,
-                            Failures.text(e) + "; the restore is unfinished, so repeat this command",
-                            e);
-                }
-            });
-            print(backup, restored, "restored", report);
+        public Integer call() {
+            Backups backups = backups();
+            RestoreOptions options = new RestoreOptions(shards, !withoutFiles, !storage.hasEndpoint(), independent);
+            return print(
+                    cluster.admin(output::progress, admin -> backups.restore(admin, number(), options)), "restored");
         }
     }
 }

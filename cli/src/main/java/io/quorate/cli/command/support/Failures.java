@@ -3,6 +3,7 @@ package io.quorate.cli.command.support;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.cli.text.ProcessArguments;
 import io.quorate.cli.yaml.ConfigException;
+import io.quorate.failover.backup.BackupException;
 import io.quorate.server.tls.TlsException;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.client.KvWriteException;
@@ -47,6 +48,15 @@ public final class Failures {
         }
         if (failure instanceof AdminException admin) {
             return Optional.of(ofAdmin(admin, false));
+        }
+        if (failure instanceof BackupException backup) {
+            ExitCode code =
+                    switch (backup.reason()) {
+                        case NOT_FOUND -> ExitCode.NOT_FOUND;
+                        case REFUSED -> ExitCode.REFUSED;
+                        case FAILED -> ExitCode.FAILED;
+                    };
+            return Optional.of(new CommandFailure(code, plain(backup.getMessage()), failure));
         }
         if (failure instanceof InvalidPathException path) {
             String message =

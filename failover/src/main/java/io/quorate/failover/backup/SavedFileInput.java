@@ -1,7 +1,6 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedFile;
-import io.quorate.cli.command.support.Failures;
+import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -47,7 +46,7 @@ final class SavedFileInput extends InputStream {
                 current = fetch().buffer();
             } catch (IOException e) {
                 throw new IOException(
-                        "striped file " + file.name() + " in " + file.path() + ": " + Failures.text(e), e);
+                        "striped file " + file.name() + " in " + file.path() + ": " + BackupException.describe(e), e);
             }
         }
         return current.hasRemaining();

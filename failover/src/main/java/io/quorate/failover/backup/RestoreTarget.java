@@ -1,6 +1,6 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.topology.Consensus;

@@ -1,4 +1,4 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import io.quorate.statemachine.cluster.metadata.ShardInfo.State;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;

@@ -1,4 +1,4 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;

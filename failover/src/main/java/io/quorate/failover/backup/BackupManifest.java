@@ -1,4 +1,4 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.execute.FailoverJson;
@@ -26,8 +26,9 @@ import java.util.UUID;
  * @param zones the zones of the nodes that have one, by node name
  * @param failover empty if the nodes do not run failover
  * @param lineage empty if no shard has had a standby in another cluster, and in backups of release 0.3
+ * @param gaps what an incomplete backup may lack; release 0.3 neither writes nor reads it
  */
-public record BackupManifest(
+record BackupManifest(
         UUID id,
         ClusterId cluster,
         long startedMillis,
@@ -35,7 +36,8 @@ public record BackupManifest(
         Map<String, Route> routes,
         Map<String, String> zones,
         Optional<FailoverJson.Policy> failover,
-        @IfSet List<SavedFamily> lineage) {
+        @IfSet List<SavedFamily> lineage,
+        @IfSet List<String> gaps) {
     private static final String MAGIC = "QUORATE-BACKUP 1 ";
 
     /**
@@ -45,18 +47,18 @@ public record BackupManifest(
      * @param state empty if it had no entry
      * @param slots their names, which are kept only to tell the operator
      */
-    public record SavedShard(
+    record SavedShard(
             ShardDescriptor descriptor,
             boolean standby,
             Optional<SavedState> state,
             List<SavedFile> files,
             Optional<TierPolicy> tiering,
             List<String> slots) {
-        public ShardId name() {
+        ShardId name() {
             return descriptor.shard();
         }
 
-        public long sizeBytes() {
+        long sizeBytes() {
             return state.map(SavedState::sizeBytes).orElse(0L)
                     + files.stream().mapToLong(SavedFile::sizeBytes).sum();
         }
@@ -71,10 +73,10 @@ public record BackupManifest(
     }
 
     /** An archive with one state, below a path of the backup. The identity is that of the archive's manifest. */
-    public record SavedState(String path, String identity, long sizeBytes) {}
+    record SavedState(String path, String identity, long sizeBytes) {}
 
     /** A striped file, whose content is in numbered objects below a path of the backup. */
-    public record SavedFile(String name, StripeForm form, String path, long sizeBytes, int crc32c) {}
+    record SavedFile(String name, StripeForm form, String path, long sizeBytes, int crc32c) {}
 
     Bytes encode() {
         String json = AdminJson.write(this).toPrettyString() + "\n";

@@ -1,4 +1,4 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -24,7 +24,12 @@ class BackupPlaceTest {
     private static final Optional<Bytes> KEY = Optional.of(Bytes.wrap(new byte[16]));
 
     private final List<String> warnings = new ArrayList<>();
-    private final BackupReport report = new BackupReport(line -> {}, warnings::add);
+    private final BackupReport report = new BackupReport(new BackupListener() {
+        @Override
+        public void warning(String text) {
+            warnings.add(text);
+        }
+    });
 
     @TempDir
     private Path directory;
@@ -35,7 +40,7 @@ class BackupPlaceTest {
 
     private static BackupManifest manifest() {
         return new BackupManifest(
-                UUID.randomUUID(), CLUSTER, 1, List.of(), Map.of(), Map.of(), Optional.empty(), List.of());
+                UUID.randomUUID(), CLUSTER, 1, List.of(), Map.of(), Map.of(), Optional.empty(), List.of(), List.of());
     }
 
     private int begin() throws IOException {

@@ -1,4 +1,4 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.SealedArchiveStore;
@@ -15,6 +15,15 @@ import java.util.Optional;
 record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) implements ArchiveStore {
     /** An object ends once it has reached this size. */
     static final int OBJECT_BYTES = 8 << 20;
+
+    /** @throws IllegalArgumentException if the key has a size that AES does not know */
+    static Bytes checkKey(Bytes key) {
+        if (!SealedArchiveStore.KEY_BYTES.contains(key.length())) {
+            throw new IllegalArgumentException(
+                    "the key has " + key.length() + " bytes, but needs one of " + SealedArchiveStore.KEY_BYTES);
+        }
+        return key;
+    }
 
     BackupFolder below(String path) {
         return new BackupFolder(root, prefix + path + "/", key);

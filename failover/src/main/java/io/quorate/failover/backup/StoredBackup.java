@@ -1,21 +1,21 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedFile;
-import io.quorate.cli.backup.BackupManifest.SavedShard;
-import io.quorate.cli.backup.BackupManifest.SavedState;
-import io.quorate.cli.command.support.Amount;
-import io.quorate.cli.command.support.Failures;
+import io.quorate.failover.backup.BackupManifest.SavedFile;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.BackupManifest.SavedState;
+import io.quorate.topology.Consensus;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
 
 /** A finished backup, whose manifest is intact. */
-public final class StoredBackup {
+final class StoredBackup {
     private final int number;
     private final BackupFolder folder;
     private final BackupManifest manifest;
@@ -26,16 +26,36 @@ public final class StoredBackup {
         this.manifest = manifest;
     }
 
-    public int number() {
+    int number() {
         return number;
     }
 
-    public BackupManifest manifest() {
+    BackupManifest manifest() {
         return manifest;
     }
 
+    BackupInfo info(List<SavedShard> shards) {
+        return new BackupInfo(
+                number,
+                manifest.cluster(),
+                Instant.ofEpochMilli(manifest.startedMillis()),
+                false,
+                shards.stream().map(this::info).toList(),
+                manifest.gaps());
+    }
+
+    private BackupInfo.Shard info(SavedShard shard) {
+        Consensus engine = shard.descriptor().consensus();
+        return new BackupInfo.Shard(
+                shard.name(),
+                engine.engine(),
+                shard.sizeBytes(),
+                shard.files().size(),
+                shard.state().filter(state -> !engine.isMultiMaster()).map(this::placeOf));
+    }
+
     /** Returns the place of a state, as {@code quorate restore --archive} takes it. */
-    public String placeOf(SavedState state) {
+    String placeOf(SavedState state) {
         return folder.below(state.path()).toString();
     }
 
@@ -55,14 +75,14 @@ public final class StoredBackup {
      *
      * @throws IOException naming each shard that has a missing or damaged object
      */
-    public void verify(List<SavedShard> shards, BackupReport report) throws IOException {
+    void verify(List<SavedShard> shards, BackupReport report) throws IOException {
         List<String> problems = new ArrayList<>();
         for (SavedShard shard : shards) {
-            report.progress("checking shard " + shard.name() + ", " + Amount.size(shard.sizeBytes()));
+            report.progress("checking shard " + shard.name(), shard.sizeBytes());
             try {
                 verify(shard, report.bytes("checked"));
             } catch (IOException e) {
-                problems.add("shard " + shard.name() + ": " + Failures.text(e));
+                problems.add("shard " + shard.name() + ": " + BackupException.describe(e));
             }
         }
         if (!problems.isEmpty()) {

@@ -1,8 +1,8 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedFile;
-import io.quorate.cli.backup.BackupManifest.SavedShard;
-import io.quorate.cli.backup.BackupManifest.SavedState;
+import io.quorate.failover.backup.BackupManifest.SavedFile;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;

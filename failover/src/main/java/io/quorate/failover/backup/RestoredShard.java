@@ -1,11 +1,8 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedFile;
-import io.quorate.cli.backup.BackupManifest.SavedShard;
-import io.quorate.cli.backup.BackupManifest.SavedState;
-import io.quorate.cli.command.support.Amount;
-import io.quorate.cli.command.support.CommandFailure;
-import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.backup.BackupManifest.SavedFile;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
@@ -87,8 +84,8 @@ final class RestoredShard {
         }
         boolean needsFiles = files && mark.files() < saved.files().size();
         if (needsFiles && target.fit(saved.files().get(0).form()).isEmpty()) {
-            throw new CommandFailure(
-                    ExitCode.REFUSED,
+            throw new BackupException(
+                    BackupException.Reason.REFUSED,
                     "shard " + name + " has striped files, which need two nodes; add a node, or pass --without-files");
         }
         if (mark.stage() != Stage.PLANNED) {
@@ -167,7 +164,7 @@ final class RestoredShard {
     void load(boolean nodesMayRead) throws IOException {
         if (record.awaitsState()) {
             SavedState state = saved.state().orElseThrow();
-            report.progress("loading shard " + name + ", " + Amount.size(state.sizeBytes()));
+            report.progress("loading shard " + name, state.sizeBytes());
             restoreOf(state, Optional.of(backup.placeOf(state)).filter(place -> nodesMayRead))
                     .load(record);
         }

@@ -1,15 +1,15 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.command.support.CommandFailure;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Failures;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WriteProbe;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
@@ -29,7 +29,7 @@ import java.util.regex.Pattern;
  *
  * <p>The manifest's name can be taken only once. So a backup is either committed or abandoned, and only an abandoned one is deleted.
  */
-public final class BackupPlace {
+final class BackupPlace {
     static final String DATA = "data";
 
     private static final String MANIFEST = "manifest";
@@ -41,7 +41,7 @@ public final class BackupPlace {
     private final BackupReport report;
 
     /** @param store does not encrypt */
-    public BackupPlace(ArchiveStore store, Optional<Bytes> key, BackupReport report) {
+    BackupPlace(ArchiveStore store, Optional<Bytes> key, BackupReport report) {
         this.root = new BackupFolder(store, "", key);
         this.report = report;
     }
@@ -73,22 +73,44 @@ public final class BackupPlace {
     }
 
     /** Opens a backup, by default the newest finished one. It never passes over a damaged one. */
-    public StoredBackup open(Optional<Integer> wanted) throws IOException {
+    StoredBackup open(Optional<Integer> wanted) throws IOException {
         NavigableMap<Integer, Set<String>> all = list();
         wanted.ifPresent(number -> all.keySet().retainAll(Set.of(number)));
         if (all.isEmpty()) {
-            throw new CommandFailure(
-                    ExitCode.NOT_FOUND,
+            throw new BackupException(
+                    BackupException.Reason.NOT_FOUND,
                     "there is no backup " + wanted.map(number -> number + " ").orElse("") + "at " + root
                             + "; name the place that 'backup create' was given");
         }
         for (int number : all.descendingKeySet()) {
             if (!isUnfinished(number, all.get(number))) {
-                return read(number);
+                StoredBackup backup = read(number);
+                backup.manifest().gaps().forEach(gap -> report.warn("backup " + number + " is incomplete: " + gap));
+                return backup;
             }
             report.warn("backup " + number + " was not finished, and is ignored");
         }
         throw new IOException("the backup at " + root + " is incomplete; repeat 'quorate backup create'");
+    }
+
+    /** Returns the finished backups, the oldest first, and warns of those that cannot be used. It fails if none can. */
+    List<StoredBackup> finished() throws IOException {
+        List<StoredBackup> found = new ArrayList<>();
+        List<IOException> failures = new ArrayList<>();
+        for (Map.Entry<Integer, Set<String>> entry : list().entrySet()) {
+            try {
+                if (!isUnfinished(entry.getKey(), entry.getValue())) {
+                    found.add(read(entry.getKey()));
+                }
+            } catch (IOException e) {
+                failures.add(e);
+            }
+        }
+        if (found.isEmpty() && !failures.isEmpty()) {
+            throw failures.get(failures.size() - 1);
+        }
+        failures.forEach(failure -> report.warn(BackupException.describe(failure)));
+        return found;
     }
 
     private StoredBackup read(int number) throws IOException {
@@ -99,7 +121,7 @@ public final class BackupPlace {
         } catch (IOException e) {
             String why = e instanceof NoSuchFileException
                     ? "it is incomplete, because its manifest is missing"
-                    : Failures.text(e);
+                    : BackupException.describe(e);
             throw new IOException(folder + " cannot be used: " + why, e);
         }
     }
@@ -128,13 +150,15 @@ public final class BackupPlace {
         try {
             ClusterId owner = read(newest).manifest().cluster();
             if (!owner.equals(cluster)) {
-                throw new CommandFailure(
-                        ExitCode.REFUSED,
+                throw new BackupException(
+                        BackupException.Reason.REFUSED,
                         root + " holds the backups of another cluster, " + owner + "; choose a new place");
             }
         } catch (IOException e) {
-            throw new CommandFailure(
-                    ExitCode.REFUSED, e.getMessage() + "; to start again without it, choose a new place", e);
+            throw new BackupException(
+                    BackupException.Reason.REFUSED,
+                    e.getMessage() + "; to start again without it, choose a new place",
+                    e);
         }
     }
 
@@ -161,7 +185,7 @@ public final class BackupPlace {
             }
             folder.delete(UNFINISHED);
         } catch (IOException e) {
-            report.warn("unused objects stay in " + folder + ": " + Failures.text(e));
+            report.warn("unused objects stay in " + folder + ": " + BackupException.describe(e));
         }
     }
 }

@@ -1,9 +1,6 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedShard;
-import io.quorate.cli.command.support.CommandFailure;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.command.support.Failures;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -30,23 +27,14 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** Restores a backup. It first checks the cluster and reads the whole backup, and only then changes anything. */
-public final class BackupRestore {
-    /**
-     * What to restore.
-     *
-     * @param shards empty for all, together with the cluster's settings
-     * @param nodesMayRead whether the backup's place means the same to the nodes, so that they can try to read it themselves
-     * @param independent whether to leave out the lineage, so that the shards neither fence nor are fenced by those of other clusters
-     */
-    public record Scope(List<ShardId> shards, boolean files, boolean nodesMayRead, boolean independent) {}
-
+final class BackupRestore {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final StoredBackup backup;
-    private final Scope scope;
+    private final RestoreOptions scope;
     private final BackupReport report;
 
-    public BackupRestore(ClusterAdmin admin, StoredBackup backup, Scope scope, BackupReport report) {
+    BackupRestore(ClusterAdmin admin, StoredBackup backup, RestoreOptions scope, BackupReport report) {
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
@@ -55,7 +43,7 @@ public final class BackupRestore {
     }
 
     /** Returns the shards in the scope, including those that an earlier run has restored. */
-    public List<SavedShard> run() throws IOException {
+    List<SavedShard> run() throws IOException {
         List<SavedShard> chosen = chosen();
         UUID id = backup.manifest().id();
         Map<ShardId, Mark> marks = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
@@ -108,7 +96,8 @@ public final class BackupRestore {
         List<ShardId> names = all.stream().map(SavedShard::name).toList();
         for (ShardId shard : scope.shards()) {
             if (!names.contains(shard)) {
-                throw new CommandFailure(ExitCode.NOT_FOUND, "the backup has no shard " + shard + ", only " + names);
+                throw new BackupException(
+                        BackupException.Reason.NOT_FOUND, "the backup has no shard " + shard + ", only " + names);
             }
         }
         return all.stream()
@@ -153,8 +142,9 @@ public final class BackupRestore {
     }
 
     /** Returns the failure for a backup that cannot be used. */
-    public static CommandFailure refusal(IOException cause) {
-        return new CommandFailure(ExitCode.REFUSED, Failures.text(cause) + "; nothing was changed", cause);
+    static BackupException refusal(IOException cause) {
+        return new BackupException(
+                BackupException.Reason.REFUSED, BackupException.describe(cause) + "; nothing was changed", cause);
     }
 
     /** An earlier build would load a gossip state, and then prefer it to its own later checkpoints. */

@@ -1,8 +1,8 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.backup.ShardInventory.Source;
+import io.quorate.failover.backup.ShardInventory.Source;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;

@@ -1,8 +1,7 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.backup.BackupManifest.SavedShard;
-import io.quorate.cli.backup.ShardInventory.Source;
-import io.quorate.cli.command.support.Failures;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.ShardInventory.Source;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -25,7 +24,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Copies shards until the cluster's inventory is the same before and after, and then commits the backup. */
-public final class BackupCreation {
+final class BackupCreation {
     private static final int MAX_ROUNDS = 20;
     /** A change of leader ends a copy, which is then started again. */
     private static final int MAX_FAILURES_IN_A_ROW = 3;
@@ -38,14 +37,14 @@ public final class BackupCreation {
     private int copies;
     private int failures;
 
-    public BackupCreation(ClusterAdmin admin, BackupPlace place, BackupReport report) {
+    BackupCreation(ClusterAdmin admin, BackupPlace place, BackupReport report) {
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.place = place;
         this.report = report;
     }
 
-    public StoredBackup run() throws IOException {
+    StoredBackup run() throws IOException {
         long startedMillis = System.currentTimeMillis();
         Map<String, String> zones = new TreeMap<>();
         calls.nodes(calls.deadline()).stream()
@@ -91,7 +90,8 @@ public final class BackupCreation {
                         inventory.routes(),
                         zones,
                         failover,
-                        lineage));
+                        lineage,
+                        report.gaps()));
     }
 
     private List<SavedFamily> lineageOf(ShardInventory inventory) {
@@ -156,7 +156,7 @@ public final class BackupCreation {
         try {
             unused.clear();
         } catch (IOException e) {
-            report.warn("unused objects stay in " + unused + ": " + Failures.text(e));
+            report.warn("unused objects stay in " + unused + ": " + BackupException.describe(e));
         }
     }
 }

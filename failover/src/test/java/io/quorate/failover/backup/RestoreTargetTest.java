@@ -1,4 +1,4 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,7 +1,5 @@
-package io.quorate.cli.backup;
+package io.quorate.failover.backup;
 
-import io.quorate.cli.command.support.CommandFailure;
-import io.quorate.cli.command.support.ExitCode;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -45,14 +43,14 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
         }
     }
 
-    /** @throws CommandFailure if the name of a route is in other use */
+    /** @throws BackupException if the name of a route is in other use */
     void checkRoutes(Set<ShardId> shards) {
         Map<String, Route> last = routes().last();
         manifest.routes().forEach((name, route) -> {
             if (shards.contains(new ShardId(name))
                     || !last.getOrDefault(name, route).equals(route)) {
-                throw new CommandFailure(
-                        ExitCode.REFUSED,
+                throw new BackupException(
+                        BackupException.Reason.REFUSED,
                         "the backup has the route " + name
                                 + ", and the cluster uses that name otherwise; restore onto a new cluster, or choose shards with --only");
             }

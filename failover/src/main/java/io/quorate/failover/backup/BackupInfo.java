@@ -1,0 +1,42 @@
+package io.quorate.failover.backup;
+
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the manifest of a finished backup says.
+ *
+ * @param number from 1, in the order in which the backups of a place began
+ * @param started the backup has the writes that were acknowledged before this time
+ * @param scheduled whether a schedule made it, so that it shares data with other backups and expires
+ * @param gaps what the backup may lack; empty if it is complete, and in backups of release 0.3
+ */
+public record BackupInfo(
+        int number, ClusterId cluster, Instant started, boolean scheduled, List<Shard> shards, List<String> gaps) {
+    public BackupInfo {
+        shards = List.copyOf(shards);
+        gaps = List.copyOf(gaps);
+    }
+
+    /**
+     * One shard of a backup.
+     *
+     * @param consensus the name of its engine
+     * @param bytes the size of its state and striped files
+     * @param files the number of its striped files
+     * @param archive the state as {@code quorate restore --archive} takes it; empty for a gossip shard, and in a scheduled backup
+     */
+    public record Shard(ShardId shard, String consensus, long bytes, int files, Optional<String> archive) {}
+
+    /** Returns the size of all shards, including data that other backups share. */
+    public long sizeBytes() {
+        return shards.stream().mapToLong(Shard::bytes).sum();
+    }
+
+    public boolean isComplete() {
+        return gaps.isEmpty();
+    }
+}

@@ -1,0 +1,120 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.backup.BackupException.Reason;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Creates, lists, verifies and restores the backups of one cluster at one place.
+ *
+ * <pre>{@code
+ * Backups backups = Backups.in(Path.of("/mnt/backups"));
+ * backups.create(admin);
+ * backups.restore(otherAdmin, Optional.empty(), RestoreOptions.ALL);
+ * }</pre>
+ *
+ * <p>The methods block, and run in the caller's process. They throw a {@link BackupException} about the place or a backup, and an {@link
+ * io.quorate.statemachine.service.AdminException} about the cluster. Immutable.
+ */
+public final class Backups {
+    private final ArchiveStore store;
+    private final Optional<Bytes> key;
+    private final BackupListener listener;
+
+    private Backups(ArchiveStore store, Optional<Bytes> key, BackupListener listener) {
+        this.store = Objects.requireNonNull(store, "store");
+        this.key = key;
+        this.listener = Objects.requireNonNull(listener, "listener");
+    }
+
+    /** Returns the backups in a directory. */
+    public static Backups in(Path directory) {
+        return in(new DirectoryArchiveStore(directory));
+    }
+
+    /** Returns the backups in a store that does not encrypt, such as an {@code S3ArchiveStore}. */
+    public static Backups in(ArchiveStore store) {
+        return new Backups(store, Optional.empty(), BackupListener.NONE);
+    }
+
+    /** Encrypts and decrypts with an AES key of 16, 24 or 32 bytes. */
+    public Backups withKey(Bytes aesKey) {
+        return new Backups(store, Optional.of(BackupFolder.checkKey(aesKey)), listener);
+    }
+
+    public Backups withListener(BackupListener progress) {
+        return new Backups(store, key, progress);
+    }
+
+    /** Adds a full backup, which shares no data with any other and never expires. */
+    public BackupResult create(ClusterAdmin admin) {
+        BackupReport report = new BackupReport(listener);
+        try {
+            StoredBackup backup = new BackupCreation(admin, place(report), report).run();
+            return report.result(backup, backup.manifest().shards());
+        } catch (IOException e) {
+            throw new BackupException(Reason.FAILED, "the backup failed: " + BackupException.describe(e), e);
+        }
+    }
+
+    /** Returns the finished backups, the oldest first. The listener is warned of each one whose manifest is unusable. */
+    public List<BackupInfo> list() {
+        try {
+            return place(new BackupReport(listener)).finished().stream()
+                    .map(backup -> backup.info(backup.manifest().shards()))
+                    .toList();
+        } catch (IOException e) {
+            throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
+        }
+    }
+
+    /**
+     * Reads a whole backup, and fails if anything is missing or damaged.
+     *
+     * @param number empty for the newest finished backup
+     */
+    public BackupResult verify(Optional<Integer> number) {
+        BackupReport report = new BackupReport(listener);
+        try {
+            StoredBackup backup = place(report).open(number);
+            backup.verify(backup.manifest().shards(), report);
+            return report.result(backup, backup.manifest().shards());
+        } catch (IOException e) {
+            throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
+        }
+    }
+
+    /**
+     * Verifies a backup, and then creates its shards. It overwrites nothing, and a repeated call continues an interrupted one.
+     *
+     * @param number empty for the newest finished backup
+     */
+    public BackupResult restore(ClusterAdmin admin, Optional<Integer> number, RestoreOptions options) {
+        BackupReport report = new BackupReport(listener);
+        StoredBackup backup;
+        try {
+            backup = place(report).open(number);
+        } catch (IOException e) {
+            throw BackupRestore.refusal(e);
+        }
+        try {
+            return report.result(backup, new BackupRestore(admin, backup, options, report).run());
+        } catch (IOException e) {
+            throw new BackupException(
+                    Reason.FAILED,
+                    BackupException.describe(e) + "; the restore is unfinished, so repeat this command",
+                    e);
+        }
+    }
+
+    private BackupPlace place(BackupReport report) {
+        return new BackupPlace(store, key, report);
+    }
+}

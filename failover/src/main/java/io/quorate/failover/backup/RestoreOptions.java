@@ -1,0 +1,21 @@
+package io.quorate.failover.backup;
+
+import io.quorate.topology.ShardId;
+import java.util.List;
+
+/**
+ * What to restore, and how.
+ *
+ * @param shards empty for all, together with the cluster's routes, zones and failover policy
+ * @param files whether to restore striped files
+ * @param nodesMayRead whether the backup's place means the same to the nodes, so that they can try to read it themselves
+ * @param independent whether to leave out the lineage, so that the shards neither fence nor are fenced by those of other clusters
+ */
+public record RestoreOptions(List<ShardId> shards, boolean files, boolean nodesMayRead, boolean independent) {
+    /** Restores everything, and sends it to the nodes from the caller. */
+    public static final RestoreOptions ALL = new RestoreOptions(List.of(), true, false, false);
+
+    public RestoreOptions {
+        shards = List.copyOf(shards);
+    }
+}
