@@ -343,3 +343,15 @@ tests:
         eval_time: 11m
         exp_samples:
           - {labels: '{alertname="QuorateReplicasDiffer"}', value: 1}
+
+  - name: an overdue backup is reported after five minutes
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: quorate_backup_overdue, values: 0x4 1x15}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupOverdue"}', value: 1}

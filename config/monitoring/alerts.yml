@@ -220,6 +220,14 @@ groups:
           summary: "Automatic failover keeps failing at {{ $labels.kind }}."
           description: "Read the errors in `quorate failover history`."
 
+      - alert: QuorateBackupOverdue
+        expr: quorate_backup_overdue > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The schedule on {{ $labels.instance }} has made no complete backup for two periods."
+          description: "Run `quorate backup schedule`, which shows why the last run failed or was incomplete."
+
   - name: quorate-copies
     rules:
       - alert: QuorateSlotRetainsLog

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.ArbiterProtocol;
+import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -54,6 +55,7 @@ class AdminWireTest {
             LossOps.class,
             LogOps.class,
             BackupOps.class,
+            ScheduleOps.class,
             HandOverOps.class,
             RecoveryProtocol.class,
             SalvageOperations.class,

@@ -2,12 +2,14 @@ package io.quorate.server;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.Failover;
+import io.quorate.failover.backup.BackupScheduler;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.server.health.HealthCheck;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.server.http.NodeHttpServer;
 import io.quorate.server.http.NodeRoutes;
 import io.quorate.server.http.WalEndpoint;
+import io.quorate.server.metrics.BackupMetrics;
 import io.quorate.server.metrics.CertificateMetrics;
 import io.quorate.server.metrics.DiskMetrics;
 import io.quorate.server.metrics.HealthMetrics;
@@ -112,6 +114,7 @@ public final class QuorateServer implements AutoCloseable {
         failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
         failover.ifPresent(started -> PlannerMetrics.register(metrics, started::activity));
+        BackupMetrics.register(metrics, BackupScheduler.start(opened, settings.backups));
         NodeModules.attach(opened, usage);
         NodeModules.attach(opened, api);
         health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);

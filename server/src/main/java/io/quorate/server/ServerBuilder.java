@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.failover.backup.BackupSettings;
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
@@ -24,6 +25,7 @@ public final class ServerBuilder {
     Optional<ListenAddress> http = Optional.empty();
     Optional<ListenAddress> probes = Optional.empty();
     Optional<Supplier<HealthSettings>> failover = Optional.empty();
+    BackupSettings backups = BackupSettings.NONE;
     MetricsLevel metricsLevel = MetricsLevel.FULL;
     Duration drainTimeout = Duration.ofSeconds(10);
 
@@ -62,6 +64,12 @@ public final class ServerBuilder {
     public ServerBuilder failover(HealthSettings settings) {
         Objects.requireNonNull(settings, "settings");
         this.failover = Optional.of(() -> settings);
+        return this;
+    }
+
+    /** Allows places for the cluster's backup schedule; by default there is none. Give every node the same settings. */
+    public ServerBuilder backups(BackupSettings settings) {
+        this.backups = Objects.requireNonNull(settings, "settings");
         return this;
     }
 

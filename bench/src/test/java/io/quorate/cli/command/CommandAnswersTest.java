@@ -170,6 +170,8 @@ class CommandAnswersTest {
                 "archive start events " + directory.resolve("archive") + " --flush 1s",
                 "archive stop events --yes",
                 "backup create " + directory.resolve("backups"),
+                "backup list " + directory.resolve("backups"),
+                "backup schedule",
                 "backup verify " + directory,
                 "backup restore " + directory,
                 "archive list " + directory,

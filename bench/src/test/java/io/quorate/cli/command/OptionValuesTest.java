@@ -53,6 +53,7 @@ class OptionValuesTest {
             Map.entry("--application", List.of("")),
             Map.entry("--apply-version", COUNTS),
             Map.entry("--number", COUNTS),
+            Map.entry("--every", List.of("0s", "-1s", "soon", "9999d", "")),
             Map.entry("--only", NAMES),
             Map.entry("--lsn", List.of("0", "-1", "x", "")),
             Map.entry("--from", List.of("0", "-1", "x", "")),

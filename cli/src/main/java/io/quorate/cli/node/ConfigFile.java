@@ -8,6 +8,7 @@ import io.quorate.cli.setting.PathText;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
+import io.quorate.failover.backup.AllowedPlaces;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.TlsException;
@@ -38,6 +39,13 @@ public final class ConfigFile {
 
     private Path path(String text) {
         return paths.resolve(base, text);
+    }
+
+    private String backupPlace(String text) {
+        return AllowedPlaces.checkForm(
+                text.contains("://")
+                        ? text
+                        : path(text).toAbsolutePath().normalize().toString());
     }
 
     /** Lets a parser of {@code host:port} take a URL, too. */
@@ -98,6 +106,7 @@ public final class ConfigFile {
         Optional<Path> accessFile = AccessFile.setting(root, this::path, tls);
         Optional<Path> shippingKey = root.optional("shippingKey", text -> ShippingKey.check(path(text)));
         Optional<Path> archiveKey = root.optional("archiveKey", text -> ArchiveKey.check(path(text)));
+        List<String> backupPlaces = root.list("backupPlaces", this::backupPlace);
         S3Access s3 = root.section("s3").map(this::s3).orElse(ArchivePlaces.AWS);
         Optional<Duration> promoteStandbysAfter = root.optional(
                 "promoteStandbysAfter", DurationText.within(DaemonConfig.LEAST_SILENCE, DaemonConfig.MOST_SILENCE));
@@ -137,6 +146,7 @@ public final class ConfigFile {
                 reserve,
                 shippingKey,
                 archiveKey,
+                backupPlaces,
                 s3,
                 promoteStandbysAfter,
                 metrics,

@@ -35,6 +35,7 @@ import java.util.Optional;
  * @param diskReserveBytes appends are refused, and the node is not ready, while its disk has less free; 1 MiB to 1 PiB
  * @param shippingKey of standbys that are reached over HTTP, on both sides
  * @param archiveKey by which archives are encrypted
+ * @param backupPlaces the places at or below which a backup schedule may write
  * @param s3 how archives in S3 are reached
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
  * @param metrics how much {@code /metrics} shows of each replica
@@ -64,6 +65,7 @@ public record DaemonConfig(
         long diskReserveBytes,
         Optional<Path> shippingKey,
         Optional<Path> archiveKey,
+        List<String> backupPlaces,
         S3Access s3,
         Optional<Duration> promoteStandbysAfter,
         MetricsLevel metrics,
@@ -92,6 +94,7 @@ public record DaemonConfig(
         Objects.requireNonNull(node, "node");
         applications = List.copyOf(applications);
         seeds = List.copyOf(seeds);
+        backupPlaces = List.copyOf(backupPlaces);
         Objects.requireNonNull(preset, "preset");
         Objects.requireNonNull(limits, "limits");
         Objects.requireNonNull(checkpoints, "checkpoints");

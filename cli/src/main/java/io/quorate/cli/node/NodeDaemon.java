@@ -2,6 +2,7 @@ package io.quorate.cli.node;
 
 import io.quorate.cli.plugin.ApplicationJars;
 import io.quorate.failover.Failover;
+import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerBuilder;
 import io.quorate.server.tls.TlsMaterial;
@@ -67,6 +68,10 @@ public final class NodeDaemon implements AutoCloseable {
     private static ServerBuilder serverBuilder(DaemonConfig config, NodeBuilder node) {
         ServerBuilder server = QuorateServer.builder(node)
                 .failover()
+                .backups(new BackupSettings(
+                        config.backupPlaces(),
+                        new ArchivePlaces(Optional.empty(), config.s3())::open,
+                        config.archiveKey().map(ArchiveKey::read)))
                 .drainTimeout(config.drain())
                 .metrics(config.metrics());
         config.http().ifPresent(address -> server.http(address.toString()));

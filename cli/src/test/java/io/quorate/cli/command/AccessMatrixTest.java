@@ -85,10 +85,11 @@ class AccessMatrixTest {
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
-            versions.survey failover.status failover.plan failover.history arbiter.status losses.list""",
+            versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
             backup.begin backup.read restore.marks restore.mark lineage.list lineage.adopt
+            backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
@@ -18,6 +19,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -76,11 +78,44 @@ final class BackupCluster implements AutoCloseable {
                     node,
                     QuorateServer.builder(builder)
                             .failover()
+                            .backups(backupSettings(name))
                             .drainTimeout(Duration.ofMillis(1))
                             .start());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Allows the directory {@code allowed} beside the cluster's. Below it, each node sees its own {@code unshared}. */
+    private BackupSettings backupSettings(String node) {
+        return new BackupSettings(
+                List.of(directory.resolveSibling("allowed").toString()),
+                place -> new DirectoryArchiveStore(Path.of(place, place.endsWith("unshared") ? node : "")),
+                Optional.empty());
+    }
+
+    int metadataLeader() {
+        return await().atMost(TIMEOUT)
+                .until(
+                        () -> running.keySet().stream()
+                                .filter(node -> running.get(node)
+                                        .node()
+                                        .host()
+                                        .flatMap(host -> host.find(ShardId.METADATA))
+                                        .filter(replica -> replica.status().leads())
+                                        .isPresent())
+                                .findAny(),
+                        Optional::isPresent)
+                .orElseThrow();
+    }
+
+    /** Returns the highest value of a metric on any node. */
+    double metric(String name) {
+        return running.values().stream()
+                .flatMap(server -> server.samples().get(name).stream())
+                .mapToDouble(QuorateServer.Sample::value)
+                .max()
+                .orElseThrow();
     }
 
     void stop(int node) {

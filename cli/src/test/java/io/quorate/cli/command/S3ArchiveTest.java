@@ -8,7 +8,9 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.archive.s3.S3Access;
 import io.quorate.archive.s3.S3ArchiveStore;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.node.ArchiveKey;
 import io.quorate.cli.process.FreePorts;
+import io.quorate.failover.backup.Backups;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
@@ -22,6 +24,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -154,6 +157,42 @@ class S3ArchiveTest {
         try (BackupCluster fresh = new BackupCluster(directory.resolve("new"), 1)) {
             fresh.run("backup restore" + there);
             assertThat(fresh.run("kv get orders k")).isEqualTo("secret");
+        }
+    }
+
+    @Test
+    void aScheduleUsesTheEndpointAndTheKeyOfTheNodes() throws IOException {
+        Path home = Files.createDirectory(directory.resolve("scheduled"));
+        Path key = Files.writeString(home.resolve("key"), "cd".repeat(32));
+        String there = " s3://bucket/hourly/a --s3-endpoint " + endpoint + " --key " + key;
+        ArchiveStore store = store("hourly/a");
+        String settings = "archiveKey: key\nbackupPlaces: [s3://bucket/hourly]\ns3:\n  endpoint: " + endpoint;
+        try (LocalNodes nodes = new LocalNodes(home, 1, settings)) {
+            nodes.start(1);
+            String at = " --server " + nodes.address(1);
+            run("init" + at);
+            run("shards create orders --replicas 1" + at);
+            run("kv put orders early secret" + "x".repeat(5000) + at);
+            assertThat(CommandRun.of(("backup schedule s3://bucket/hourly-2" + at).split(" "))
+                            .status())
+                    .isEqualTo(ExitCode.REFUSED.status());
+            run("backup schedule s3://bucket/hourly/a --every 1s --keep 1" + at);
+            await("the first backup expires").atMost(PATIENCE).until(() -> !store.list("backup-1/expired")
+                    .isEmpty());
+            run("kv put orders late yes" + at);
+            Instant written = Instant.now();
+            Backups backups = Backups.in(store).withKey(ArchiveKey.read(key));
+            await().atMost(PATIENCE).until(() -> backups.list().stream()
+                    .anyMatch(backup -> backup.started().isAfter(written)));
+            run("backup schedule --remove" + at);
+        }
+        assertThat(store.list("backup-1/data/"))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(store.get(name).utf8()).startsWith("QENC"));
+        try (BackupCluster fresh = new BackupCluster(home.resolve("new"), 1)) {
+            fresh.run("backup restore" + there);
+            assertThat(fresh.run("kv get orders late") + fresh.run("kv get orders early"))
+                    .startsWith("yessecret");
         }
     }
 

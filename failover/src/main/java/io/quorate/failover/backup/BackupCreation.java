@@ -34,10 +34,14 @@ final class BackupCreation {
     private final BackupPlace place;
     private final BackupReport report;
     private final Map<Source, SavedShard> saved = new HashMap<>();
+    private final boolean scheduled;
+    private List<SavedShard> earlier = List.of();
     private int copies;
     private int failures;
 
-    BackupCreation(ClusterAdmin admin, BackupPlace place, BackupReport report) {
+    /** @param scheduled whether the backup builds on the previous scheduled one, and expires */
+    BackupCreation(ClusterAdmin admin, BackupPlace place, BackupReport report, boolean scheduled) {
+        this.scheduled = scheduled;
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.place = place;
@@ -53,10 +57,15 @@ final class BackupCreation {
         Optional<FailoverJson.Policy> failover =
                 ClusterSettings.failoverOf(admin).map(FailoverJson::write);
         ClusterId cluster = admin.cluster().orElseThrow();
-        int number = place.begin(cluster);
+        int number = place.begin(cluster, scheduled);
         ShardInventory inventory;
         List<SavedFamily> lineage;
         try {
+            if (scheduled) {
+                earlier = place.newestScheduledBefore(number)
+                        .map(BackupManifest::shards)
+                        .orElse(List.of());
+            }
             inventory = copyAll(place.folder(number));
             lineage = lineageOf(inventory);
         } catch (IOException | RuntimeException e) {
@@ -91,7 +100,8 @@ final class BackupCreation {
                         zones,
                         failover,
                         lineage,
-                        report.gaps()));
+                        report.gaps(),
+                        scheduled));
     }
 
     private List<SavedFamily> lineageOf(ShardInventory inventory) {
@@ -145,7 +155,16 @@ final class BackupCreation {
     private SavedShard copy(ShardId shard, BackupFolder backup) throws IOException {
         String path = BackupPlace.DATA + "/" + shard + "." + ++copies;
         try {
-            return new ShardBackup(admin, backup, path, report).copy(shard);
+            Optional<SavedShard> before =
+                    earlier.stream().filter(other -> other.name().equals(shard)).findAny();
+            return new ShardBackup(
+                            admin,
+                            scheduled ? backup.place() : backup,
+                            scheduled ? backup.prefix() + path : path,
+                            report,
+                            scheduled,
+                            before)
+                    .copy(shard);
         } catch (AdminException e) {
             discard(backup.below(path));
             throw e;

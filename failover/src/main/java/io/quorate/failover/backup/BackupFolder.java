@@ -25,6 +25,11 @@ record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) imple
         return key;
     }
 
+    /** Returns the folder of the whole place. */
+    BackupFolder place() {
+        return new BackupFolder(root, "", key);
+    }
+
     BackupFolder below(String path) {
         return new BackupFolder(root, prefix + path + "/", key);
     }

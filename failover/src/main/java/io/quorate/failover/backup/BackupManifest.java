@@ -13,14 +13,17 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 
 /**
- * What a backup holds. It is stored as the line {@code QUORATE-BACKUP 1 CRC32C}, followed by this record as JSON.
+ * What a backup holds. It is stored as the line {@code QUORATE-BACKUP 1 CRC32C}, followed by this record as JSON. A scheduled
+ * backup has version 2, and its paths are relative to the place instead of the backup, because they may lead into earlier backups.
  *
  * @param startedMillis the wall clock of the command; the backup has the writes that were acknowledged before
  * @param zones the zones of the nodes that have one, by node name
@@ -37,8 +40,10 @@ record BackupManifest(
         Map<String, String> zones,
         Optional<FailoverJson.Policy> failover,
         @IfSet List<SavedFamily> lineage,
-        @IfSet List<String> gaps) {
+        @IfSet List<String> gaps,
+        @IfSet boolean scheduled) {
     private static final String MAGIC = "QUORATE-BACKUP 1 ";
+    private static final String SCHEDULED_MAGIC = "QUORATE-BACKUP 2 ";
 
     /**
      * A shard with its members at the time of the backup.
@@ -72,31 +77,49 @@ record BackupManifest(
         }
     }
 
-    /** An archive with one state, below a path of the backup. The identity is that of the archive's manifest. */
-    record SavedState(String path, String identity, long sizeBytes) {}
+    /**
+     * A state below a path of the backup. It is layered in a scheduled backup, and otherwise an archive.
+     *
+     * @param identity that of the archive's manifest; empty for a layered state
+     */
+    record SavedState(String path, String identity, long sizeBytes, Optional<LayeredState> layered) {}
 
     /** A striped file, whose content is in numbered objects below a path of the backup. */
     record SavedFile(String name, StripeForm form, String path, long sizeBytes, int crc32c) {}
 
-    Bytes encode() {
-        String json = AdminJson.write(this).toPrettyString() + "\n";
-        return Bytes.utf8(header(Bytes.utf8(json)) + json);
+    /** Returns the paths directly below which a scheduled backup has its objects. */
+    Set<String> paths() {
+        Set<String> paths = new HashSet<>();
+        for (SavedShard shard : shards) {
+            shard.state().flatMap(SavedState::layered).ifPresent(state -> {
+                state.layers().forEach(layer -> paths.add(layer.path()));
+                paths.add(state.outline().path());
+            });
+            shard.files().forEach(file -> paths.add(file.path()));
+        }
+        return paths;
     }
 
-    private static String header(Bytes json) {
-        return MAGIC + HexFormat.of().toHexDigits(json.crc32c()) + "\n";
+    Bytes encode() {
+        String json = AdminJson.write(this).toPrettyString() + "\n";
+        return Bytes.utf8(header(scheduled ? SCHEDULED_MAGIC : MAGIC, Bytes.utf8(json)) + json);
+    }
+
+    private static String header(String magic, Bytes json) {
+        return magic + HexFormat.of().toHexDigits(json.crc32c()) + "\n";
     }
 
     static BackupManifest decode(Bytes stored) throws IOException {
         String text = stored.utf8();
-        if (!text.startsWith(MAGIC)) {
+        String magic = text.startsWith(SCHEDULED_MAGIC) ? SCHEDULED_MAGIC : MAGIC;
+        if (!text.startsWith(magic)) {
             throw new IOException(
                     text.startsWith("QENC")
                             ? "it is encrypted; pass --key"
-                            : "its manifest is not of version 1, so it is damaged or a newer build wrote it");
+                            : "its manifest is not of version 1 or 2, so it is damaged or a newer build wrote it");
         }
         String json = text.substring(text.indexOf('\n') + 1);
-        if (!text.startsWith(header(Bytes.utf8(json)))) {
+        if (!text.startsWith(header(magic, Bytes.utf8(json)))) {
             throw new IOException("its manifest is damaged: the checksum does not match");
         }
         return AdminJson.read(new ObjectMapper().readTree(json), BackupManifest.class);

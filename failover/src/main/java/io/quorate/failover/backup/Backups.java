@@ -57,7 +57,7 @@ public final class Backups {
     public BackupResult create(ClusterAdmin admin) {
         BackupReport report = new BackupReport(listener);
         try {
-            StoredBackup backup = new BackupCreation(admin, place(report), report).run();
+            StoredBackup backup = new BackupCreation(admin, place(report), report, false).run();
             return report.result(backup, backup.manifest().shards());
         } catch (IOException e) {
             throw new BackupException(Reason.FAILED, "the backup failed: " + BackupException.describe(e), e);

@@ -165,15 +165,18 @@ final class RestoredShard {
         if (record.awaitsState()) {
             SavedState state = saved.state().orElseThrow();
             report.progress("loading shard " + name, state.sizeBytes());
-            restoreOf(state, Optional.of(backup.placeOf(state)).filter(place -> nodesMayRead))
-                    .load(record);
+            restoreOf(backup.placeOf(state).filter(place -> nodesMayRead)).load(record);
         }
     }
 
-    private ShardRestore restoreOf(SavedState state, Optional<String> place) throws IOException {
+    private ShardRestore restoreOf(Optional<String> place) throws IOException {
         LongConsumer progress = report.bytes("loaded");
         return new ShardRestore(
-                admin, backup.open(state), place, ArchiveRestore.Until.END, (lsn, bytes) -> progress.accept(bytes));
+                admin,
+                backup.open(saved, bytes -> {}),
+                place,
+                ArchiveRestore.Until.END,
+                (lsn, bytes) -> progress.accept(bytes));
     }
 
     void open() throws IOException {
@@ -185,7 +188,7 @@ final class RestoredShard {
         if (saved.state().isEmpty()) {
             new ShardCreation(calls, line -> {}).create(request);
         } else if (request.standby() && !saved.standby()) {
-            promote(saved.state().get());
+            promote();
         }
         store(mark.at(Stage.OPEN));
     }
@@ -205,9 +208,9 @@ final class RestoredShard {
         calls.awaitLeaderOrMaster(name, deadline);
     }
 
-    private void promote(SavedState state) throws IOException {
+    private void promote() throws IOException {
         try {
-            restoreOf(state, Optional.empty()).open(record);
+            restoreOf(Optional.empty()).open(record);
         } catch (AdminException e) {
             if (e.error().equals(LineageOperations.RESTORE_FENCED)) {
                 report.lacks(e.getMessage());

@@ -16,6 +16,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -29,6 +30,7 @@ import io.quorate.wal.stripe.UserFiles;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Copies one shard's state, and then its striped files, to a path of a backup. */
 final class ShardBackup {
@@ -48,8 +51,22 @@ final class ShardBackup {
     private final BackupFolder backup;
     private final String path;
     private final BackupReport report;
+    private final boolean layered;
+    private final Optional<SavedShard> earlier;
 
-    ShardBackup(ClusterAdmin admin, BackupFolder backup, String path, BackupReport report) {
+    /**
+     * @param layered whether the backup is a scheduled one
+     * @param earlier the shard in the previous scheduled backup, whose data this copy shares as far as it is intact
+     */
+    ShardBackup(
+            ClusterAdmin admin,
+            BackupFolder backup,
+            String path,
+            BackupReport report,
+            boolean layered,
+            Optional<SavedShard> earlier) {
+        this.layered = layered;
+        this.earlier = earlier;
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
@@ -57,15 +74,20 @@ final class ShardBackup {
         this.report = report;
     }
 
+    /** Returns the application that the archive of a shard's state names. */
+    static String applicationOf(ShardDescriptor shard) {
+        return shard.consensus().isMultiMaster() ? GOSSIP_STATE : shard.application();
+    }
+
     SavedShard copy(ShardId name) throws IOException {
         ReplicaStatus status = calls.awaitReadyLeader(name, calls.deadline());
         ShardDescriptor shard = status.descriptor().orElseThrow().withPeers(status.peers());
         if (status.isMultiMaster()) {
-            Optional<SavedState> state = copyState(name, GOSSIP_STATE, () -> completeReplica(shard));
+            Optional<SavedState> state = copyState(shard, () -> completeReplica(shard));
             return new SavedShard(shard, false, state, List.of(), Optional.empty(), List.of());
         }
-        Optional<SavedState> state = copyState(
-                name, shard.application(), () -> calls.locateLeader(shard).address());
+        Optional<SavedState> state =
+                copyState(shard, () -> calls.locateLeader(shard).address());
         StripedObjects.Listing objects = calls.onLeader(
                         LogOps.OBJECTS,
                         new LogOps.ObjectQuery(name, shard.groupId().toString(), Optional.empty(), true))
@@ -74,21 +96,55 @@ final class ShardBackup {
                 .map(AdminReplies.SlotInfo::name)
                 .toList();
         return new SavedShard(
-                shard, status.isStandby(), state, copyFiles(name, UserFiles.of(objects)), objects.tiering(), slots);
+                shard, status.isStandby(), state, copyFiles(shard, UserFiles.of(objects)), objects.tiering(), slots);
     }
 
-    private Optional<SavedState> copyState(ShardId shard, String application, Supplier<String> source)
-            throws IOException {
-        String statePath = path + "/state";
-        Archive archive = Archive.open(backup.below(statePath).content(), shard, application);
-        Optional<StateDownload> download = calls.eventually(
+    private Optional<SavedState> copyState(ShardDescriptor shard, Supplier<String> source) throws IOException {
+        if (!layered) {
+            return copyArchive(shard, source);
+        }
+        List<ObjectRun> base = earlier.flatMap(SavedShard::state)
+                .flatMap(SavedState::layered)
+                .map(LayeredState::base)
+                .orElse(List.of());
+        try {
+            return copyLayer(shard.shard(), source, base);
+        } catch (ArchiveDamagedException e) {
+            report.warn("an earlier backup of shard " + shard.shard() + " is damaged, so this one is a full copy: "
+                    + e.getMessage());
+            backup.below(path).clear();
+            return copyLayer(shard.shard(), source, List.of());
+        }
+    }
+
+    private Optional<StateDownload> download(ShardId shard, Supplier<String> source) {
+        return calls.eventually(
                 calls.deadline(), "a copy of shard " + shard, () -> StateDownload.begin(calls, shard, source.get()));
+    }
+
+    private Optional<SavedState> copyLayer(ShardId shard, Supplier<String> source, List<ObjectRun> base)
+            throws IOException {
+        LayerWriter layer = new LayerWriter(backup.content(), path, base);
+        Optional<StateDownload> download = download(shard, source);
+        if (download.isEmpty()) {
+            return Optional.empty();
+        }
+        try (StateDownload state = download.get()) {
+            long sizeBytes = state.writeTo(layer, report.bytes("copied"));
+            return Optional.of(new SavedState(path, "", sizeBytes, Optional.of(layer.finish())));
+        }
+    }
+
+    private Optional<SavedState> copyArchive(ShardDescriptor shard, Supplier<String> source) throws IOException {
+        String statePath = path + "/state";
+        Archive archive = Archive.open(backup.below(statePath).content(), shard.shard(), applicationOf(shard));
+        Optional<StateDownload> download = download(shard.shard(), source);
         if (download.isEmpty()) {
             return Optional.empty();
         }
         try (StateDownload state = download.get()) {
             long sizeBytes = state.writeTo(archive, report.bytes("copied"));
-            return Optional.of(new SavedState(statePath, archive.manifest().identity(), sizeBytes));
+            return Optional.of(new SavedState(statePath, archive.manifest().identity(), sizeBytes, Optional.empty()));
         }
     }
 
@@ -128,13 +184,20 @@ final class ShardBackup {
         }
     }
 
-    private List<SavedFile> copyFiles(ShardId shard, List<String> names) throws IOException {
+    private List<SavedFile> copyFiles(ShardDescriptor descriptor, List<String> names) throws IOException {
+        ShardId shard = descriptor.shard();
+        // A version identifies a file's content only within one consensus group.
+        Map<String, SavedFile> known =
+                earlier.filter(saved -> saved.descriptor().groupId().equals(descriptor.groupId())).stream()
+                        .flatMap(saved -> saved.files().stream())
+                        .collect(Collectors.toMap(SavedFile::name, file -> file));
         List<SavedFile> files = new ArrayList<>();
         if (!names.isEmpty()) {
             try (ClusterObjects objects = admin.objects(shard)) {
                 for (String name : names) {
                     report.progress("copying striped file " + shard + ":" + name);
-                    copyNewest(objects.store(), name).ifPresent(files::add);
+                    copyNewest(objects.store(), name, Optional.ofNullable(known.get(name)))
+                            .ifPresent(files::add);
                 }
             }
         }
@@ -142,8 +205,12 @@ final class ShardBackup {
     }
 
     /** The file may be replaced or deleted while it is read. */
-    private Optional<SavedFile> copyNewest(StripedStore store, String name) throws IOException {
+    private Optional<SavedFile> copyNewest(StripedStore store, String name, Optional<SavedFile> known)
+            throws IOException {
         Optional<StripedObject> file = store.find(name);
+        if (file.isPresent() && known.isPresent() && isIntactCopy(known.get(), file.get())) {
+            return known;
+        }
         while (file.isPresent()) {
             try (InputStream content = store.read(file.get())) {
                 return Optional.of(copyFile(file.get(), content));
@@ -158,15 +225,37 @@ final class ShardBackup {
         return Optional.empty();
     }
 
+    private boolean isIntactCopy(SavedFile saved, StripedObject file) {
+        if (!saved.path().endsWith(folderOf(file)) || !saved.equals(savedAt(saved.path(), file))) {
+            return false;
+        }
+        try (InputStream content =
+                new SavedFileInput(backup.below(saved.path()).content(), saved, report.bytes("checked"))) {
+            content.transferTo(OutputStream.nullOutputStream());
+            return true;
+        } catch (IOException e) {
+            report.warn("an earlier backup cannot be read, so this one copies the file again: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private static String folderOf(StripedObject file) {
+        return "/file-" + file.version().value();
+    }
+
+    private static SavedFile savedAt(String filePath, StripedObject file) {
+        return new SavedFile(file.name(), file.form(), filePath, file.length(), file.crc32c());
+    }
+
     private SavedFile copyFile(StripedObject file, InputStream content) throws IOException {
-        String filePath = path + "/file-" + file.version().value();
+        String filePath = path + folderOf(file);
         ArchiveStore objects = backup.below(filePath).content();
         LongConsumer progress = report.bytes("copied");
         byte[] buffer = new byte[(int) Math.min(BackupFolder.OBJECT_BYTES, file.length() + 1)];
         for (long number = 0; ; number++) {
             int length = content.readNBytes(buffer, 0, buffer.length);
             if (length == 0) {
-                return new SavedFile(file.name(), file.form(), filePath, file.length(), file.crc32c());
+                return savedAt(filePath, file);
             }
             if (!objects.putIfAbsent(Long.toString(number), Bytes.wrap(buffer, 0, length))) {
                 throw new IOException("another command writes to " + objects);

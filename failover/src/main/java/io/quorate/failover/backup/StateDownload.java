@@ -72,12 +72,31 @@ final class StateDownload implements AutoCloseable {
             writing = CompletableFuture.runAsync(() -> put(piece, object.view()), writer);
         }
         awaitWritten();
-        ShippedState.Copy state = copy.get();
-        long millis = state.clusterTimeMillis();
-        if (!piece.finish(new Archive.Content(state.lsn(), state.lsn(), millis, millis, state.history()))) {
+        if (!piece.finish(contentOf(copy.get()))) {
             throw new IOException("another command has written the copy of shard " + shard);
         }
         return sizeBytes;
+    }
+
+    /** Passes each part to a writer of layers, and returns the number of bytes that arrived. */
+    long writeTo(LayerWriter layer, LongConsumer progress) throws IOException {
+        long sizeBytes = 0;
+        while (copy.isEmpty()) {
+            Bytes page = nextPage();
+            for (int at = 0; at < page.length(); ) {
+                LogRecord record = LogRecord.decode(page, at);
+                layer.add(ShippedState.decode(record.payload()));
+                at += record.length();
+            }
+            sizeBytes += page.length();
+            progress.accept(sizeBytes);
+        }
+        return sizeBytes;
+    }
+
+    static Archive.Content contentOf(ShippedState.Copy state) {
+        long millis = state.clusterTimeMillis();
+        return new Archive.Content(state.lsn(), state.lsn(), millis, millis, state.history());
     }
 
     /** A page is empty while the node prepares its state. No call is repeated, because the node gives each page only once. */

@@ -11,18 +11,26 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /** A finished backup, whose manifest is intact. */
 final class StoredBackup {
     private final int number;
     private final BackupFolder folder;
+    /** The folder that the manifest's paths start from. */
+    private final BackupFolder data;
+
     private final BackupManifest manifest;
+    private final Map<SavedState, Archive> rebuilt = new HashMap<>();
 
     StoredBackup(int number, BackupFolder folder, BackupManifest manifest) {
         this.number = number;
         this.folder = folder;
+        this.data = manifest.scheduled() ? folder.place() : folder;
         this.manifest = manifest;
     }
 
@@ -39,7 +47,7 @@ final class StoredBackup {
                 number,
                 manifest.cluster(),
                 Instant.ofEpochMilli(manifest.startedMillis()),
-                false,
+                manifest.scheduled(),
                 shards.stream().map(this::info).toList(),
                 manifest.gaps());
     }
@@ -51,23 +59,39 @@ final class StoredBackup {
                 engine.engine(),
                 shard.sizeBytes(),
                 shard.files().size(),
-                shard.state().filter(state -> !engine.isMultiMaster()).map(this::placeOf));
+                shard.state().filter(state -> !engine.isMultiMaster()).flatMap(this::placeOf));
     }
 
-    /** Returns the place of a state, as {@code quorate restore --archive} takes it. */
-    String placeOf(SavedState state) {
-        return folder.below(state.path()).toString();
+    /** Returns the place of a state, as {@code quorate restore --archive} takes it. A layered state has none. */
+    Optional<String> placeOf(SavedState state) {
+        return Optional.of(data.below(state.path()).toString())
+                .filter(place -> state.layered().isEmpty());
     }
 
-    Archive open(SavedState state) throws IOException {
-        return Archive.find(folder.below(state.path()).content())
+    /** Returns a shard's state as an archive. The first call for a layered state reads and checks all of it. */
+    Archive open(SavedShard shard, LongConsumer progress) throws IOException {
+        SavedState state = shard.state().orElseThrow();
+        if (state.layered().isPresent()) {
+            if (!rebuilt.containsKey(state)) {
+                rebuilt.put(
+                        state,
+                        RebuiltArchive.of(
+                                data.content(),
+                                state.layered().get(),
+                                shard.name(),
+                                ShardBackup.applicationOf(shard.descriptor()),
+                                progress));
+            }
+            return rebuilt.get(state);
+        }
+        return Archive.find(data.below(state.path()).content())
                 .filter(archive -> archive.manifest().identity().equals(state.identity()))
                 .orElseThrow(() -> new IOException(
                         "the manifest in " + state.path() + " is missing, or belongs to another backup"));
     }
 
     InputStream open(SavedFile file, LongConsumer progress) {
-        return new SavedFileInput(folder.below(file.path()).content(), file, progress);
+        return new SavedFileInput(data.below(file.path()).content(), file, progress);
     }
 
     /**
@@ -93,9 +117,11 @@ final class StoredBackup {
     private void verify(SavedShard shard, LongConsumer progress) throws IOException {
         long[] read = {0};
         if (shard.state().isPresent()) {
-            Archive archive = open(shard.state().get());
-            for (ArchivePiece piece : archive.manifest().pieces()) {
-                archive.read(piece, record -> progress.accept(read[0] += record.length()));
+            Archive archive = open(shard, bytes -> progress.accept(read[0] = bytes));
+            if (shard.state().get().layered().isEmpty()) {
+                for (ArchivePiece piece : archive.manifest().pieces()) {
+                    archive.read(piece, record -> progress.accept(read[0] += record.length()));
+                }
             }
         }
         for (SavedFile file : shard.files()) {

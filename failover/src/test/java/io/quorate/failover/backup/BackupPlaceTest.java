@@ -40,11 +40,20 @@ class BackupPlaceTest {
 
     private static BackupManifest manifest() {
         return new BackupManifest(
-                UUID.randomUUID(), CLUSTER, 1, List.of(), Map.of(), Map.of(), Optional.empty(), List.of(), List.of());
+                UUID.randomUUID(),
+                CLUSTER,
+                1,
+                List.of(),
+                Map.of(),
+                Map.of(),
+                Optional.empty(),
+                List.of(),
+                List.of(),
+                false);
     }
 
     private int begin() throws IOException {
-        int number = place(KEY).begin(CLUSTER);
+        int number = place(KEY).begin(CLUSTER, false);
         place(KEY).folder(number).putIfAbsent("data/object", Bytes.EMPTY);
         return number;
     }
@@ -123,7 +132,7 @@ class BackupPlaceTest {
         place(KEY).commit(begin(), manifest());
 
         assertThatThrownBy(this::verify).hasMessageContaining("pass --key");
-        assertThatThrownBy(() -> place(Optional.empty()).begin(CLUSTER)).hasMessageContaining("pass --key");
+        assertThatThrownBy(() -> place(Optional.empty()).begin(CLUSTER, false)).hasMessageContaining("pass --key");
         assertThatThrownBy(() -> place(Optional.of(Bytes.wrap(new byte[32]))).open(Optional.empty()))
                 .hasMessageContaining("this key");
     }

@@ -24,6 +24,10 @@ final class MetricHelp {
             Map.entry("quorate_http_requests_total", "HTTP requests that were answered."),
             Map.entry("quorate_checkpoint_seconds", "Making a checkpoint durable."),
             Map.entry(
+                    "quorate_backup_age_seconds",
+                    "Age of the newest complete scheduled backup; 0 unless this node runs a schedule."),
+            Map.entry("quorate_backup_overdue", "1 if this node runs a backup schedule that is overdue."),
+            Map.entry(
                     "quorate_replicas_differing", "Replicas on this node that were found to differ from their peers."),
             Map.entry("quorate_disk_size_bytes", "Size of the data directory's file system."),
             Map.entry(

@@ -3,7 +3,9 @@ package io.quorate.wal.archive;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -12,8 +14,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * An archive in a directory, which all nodes of a shard have to see under the same path: a network file system. Its file system must know hard
@@ -100,6 +104,30 @@ public final class DirectoryArchiveStore implements ArchiveStore {
     @Override
     public void delete(String name) throws IOException {
         Files.deleteIfExists(path(name));
+    }
+
+    /** Removes the directories at and below a name that hold no object, with the files of writes that were cut short. Nothing may write there. */
+    public void removeEmpty(String folder) throws IOException {
+        try (Stream<Path> tree = Files.walk(path(folder))) {
+            for (Path path : tree.sorted(Comparator.reverseOrder()).toList()) {
+                if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)
+                        || path.getFileName().toString().startsWith(UNFINISHED)) {
+                    removeUnlessFilled(path);
+                }
+            }
+        } catch (NoSuchFileException e) {
+            // Another caller has removed it.
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private static void removeUnlessFilled(Path path) throws IOException {
+        try {
+            Files.deleteIfExists(path);
+        } catch (DirectoryNotEmptyException e) {
+            // It still holds objects.
+        }
     }
 
     @Override

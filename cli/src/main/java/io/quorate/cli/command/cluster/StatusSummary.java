@@ -70,6 +70,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                 messages(
                         Code.STANDBY_STOPPED,
                         Code.ARCHIVE_STOPPED,
+                        Code.BACKUP_OVERDUE,
                         Code.ARBITER_PROBLEM,
                         Code.RESTORE_FENCED,
                         Code.HANDOVER_UNFINISHED),

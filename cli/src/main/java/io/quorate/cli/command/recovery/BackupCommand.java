@@ -39,6 +39,7 @@ import picocli.CommandLine.Parameters;
         footer = "  quorate backup create /mnt/backups",
         subcommands = {
             BackupCommand.Create.class,
+            BackupScheduleCommand.class,
             BackupCommand.ListAll.class,
             BackupCommand.Verify.class,
             BackupCommand.Restore.class

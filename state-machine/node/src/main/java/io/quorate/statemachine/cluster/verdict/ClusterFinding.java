@@ -68,6 +68,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         LOG_RETAINED(Severity.WARNING, "Bring back or remove the reader or voter that the message names."),
         STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
         ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),
+        BACKUP_OVERDUE(Severity.WARNING, "Run 'quorate backup schedule', and remove the cause that it shows."),
         ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
         RESTORE_FENCED(Severity.WARNING, "Remove it if the other side serves; otherwise promote it."),
         HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),

@@ -1,0 +1,137 @@
+package io.quorate.cli.command.recovery;
+
+import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Output;
+import io.quorate.cli.node.DurationText;
+import io.quorate.failover.backup.BackupSchedule;
+import io.quorate.failover.backup.BackupScheduleAdmin;
+import io.quorate.failover.backup.ScheduleStatus;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Sets, shows or removes the cluster's backup schedule. */
+@Command(
+        name = "schedule",
+        description = {
+            "Lets the cluster back itself up to PLACE; without PLACE, shows the schedule.",
+            "",
+            "The nodes' backupPlaces must allow PLACE, and they use their own s3 settings and archiveKey. A run uploads only what has changed."
+        },
+        footer = "  quorate backup schedule s3://bucket/backups --every 1h --keep 24")
+final class BackupScheduleCommand implements Callable<Integer> {
+    private static final Duration DEFAULT_EVERY = Duration.ofHours(1);
+    private static final int DEFAULT_KEEP = 24;
+
+    @Parameters(
+            index = "0",
+            arity = "0..1",
+            paramLabel = "PLACE",
+            converter = Converters.Place.class,
+            description = "A directory, or s3://bucket/prefix.")
+    private String place;
+
+    @Option(
+            names = "--every",
+            paramLabel = "TIME",
+            converter = Converters.PositiveSpan.class,
+            description = "The time between backups. Default: 1h.")
+    private Duration every;
+
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            converter = Converters.Count.class,
+            description = "How many scheduled backups stay. Default: 24.")
+    private Integer keep;
+
+    @Option(names = "--remove", description = "End the schedule. Its backups stay.")
+    private boolean remove;
+
+    @Mixin
+    private ClusterOptions cluster;
+
+    @Mixin
+    private Output output;
+
+    record Shown(
+            String place,
+            long everyMillis,
+            int keep,
+            Optional<Integer> lastNumber,
+            Optional<String> lastComplete,
+            String next,
+            boolean overdue,
+            List<String> problems) {
+        static Shown of(ScheduleStatus status) {
+            BackupSchedule schedule = status.schedule();
+            return new Shown(
+                    schedule.place(),
+                    schedule.every().toMillis(),
+                    schedule.keep(),
+                    status.lastNumber(),
+                    status.lastComplete().map(BackupCommand::time),
+                    BackupCommand.time(status.next()),
+                    status.overdue(),
+                    status.problems().stream().map(Failures::plain).toList());
+        }
+
+        String text() {
+            return "a backup goes to " + place + " every " + DurationText.format(Duration.ofMillis(everyMillis))
+                    + ", keeping " + keep + "\nlast complete backup: " + lastComplete.orElse("none")
+                    + (overdue ? " (overdue)" : "") + "; next: " + next
+                    + problems.stream().map(problem -> "\nlast run: " + problem).collect(Collectors.joining());
+        }
+    }
+
+    record Answer(@OrNull Optional<Shown> schedule) {}
+
+    @Override
+    public Integer call() {
+        Optional<BackupSchedule> wanted = wanted();
+        Optional<Shown> shown = cluster.admin(output::progress, admin -> {
+                    BackupScheduleAdmin schedules = BackupScheduleAdmin.of(admin);
+                    if (remove) {
+                        schedules.remove();
+                        return Optional.<ScheduleStatus>empty();
+                    }
+                    return wanted.map(schedules::set).or(schedules::status);
+                })
+                .map(Shown::of);
+        output.print(
+                AdminJson.write(new Answer(shown)),
+                shown.map(Shown::text).orElse("the cluster has no backup schedule"));
+        return ExitCode.OK.status();
+    }
+
+    private Optional<BackupSchedule> wanted() {
+        if (remove && (place != null || every != null || keep != null)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--remove takes no PLACE, --every or --keep; a cluster has one schedule");
+        }
+        if (place == null && (every != null || keep != null)) {
+            throw new CommandFailure(ExitCode.USAGE, "--every and --keep need a PLACE");
+        }
+        try {
+            return Optional.ofNullable(place)
+                    .map(named -> new BackupSchedule(
+                            ArchiveOptions.forNodes(named),
+                            every == null ? DEFAULT_EVERY : every,
+                            keep == null ? DEFAULT_KEEP : keep));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+        }
+    }
+}

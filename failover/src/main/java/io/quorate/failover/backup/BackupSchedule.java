@@ -1,0 +1,26 @@
+package io.quorate.failover.backup;
+
+import java.time.Duration;
+
+/**
+ * Where and how often a cluster backs itself up.
+ *
+ * @param place an absolute directory that the nodes share, or {@code s3://bucket/prefix}; the nodes' {@link BackupSettings} must allow it
+ * @param every the time between the starts of two backups, from 1 s to 366 days
+ * @param keep how many scheduled backups stay, from 1 to 10,000; the newest complete one always stays
+ */
+public record BackupSchedule(String place, Duration every, int keep) {
+    private static final int MAX_KEEP = 10_000;
+
+    public BackupSchedule {
+        if (place.isBlank()) {
+            throw new IllegalArgumentException("the place of a backup schedule is empty");
+        }
+        if (every.compareTo(Duration.ofSeconds(1)) < 0 || every.compareTo(Duration.ofDays(366)) > 0) {
+            throw new IllegalArgumentException("the time between backups must be from 1 s to 366 days, not " + every);
+        }
+        if (keep < 1 || keep > MAX_KEEP) {
+            throw new IllegalArgumentException("a schedule keeps from 1 to " + MAX_KEEP + " backups, not " + keep);
+        }
+    }
+}

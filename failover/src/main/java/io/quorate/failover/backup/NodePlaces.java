@@ -1,0 +1,69 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.backup.ScheduleOps.Marker;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.NodeId;
+import io.quorate.wal.archive.ArchiveStore;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Opens places on a node. Each use checks the node's own settings, whatever the metadata says. Thread-safe. */
+final class NodePlaces {
+    private final NodeId node;
+    private final BackupSettings settings;
+    /** Holds the latest store, because each one in S3 has a pool of connections. Guarded by this. */
+    private final Map<String, ArchiveStore> opened = new HashMap<>();
+
+    NodePlaces(NodeId node, BackupSettings settings) {
+        this.node = node;
+        this.settings = settings;
+    }
+
+    /** @throws AdminException {@code REFUSED} unless the cluster's backups can go to the place */
+    void mark(Marker marker, ClusterId cluster) {
+        try {
+            open(marker.place(), new BackupReport(BackupListener.NONE)).mark(marker.id(), cluster);
+        } catch (IOException e) {
+            throw refusal(marker, BackupException.describe(e));
+        } catch (IllegalArgumentException | BackupException e) {
+            throw refusal(marker, e.getMessage());
+        }
+    }
+
+    /** @throws AdminException {@code REFUSED} unless this node sees the same place, with the same key, as the node that marked it */
+    BackupPlace open(Marker marker, BackupReport report) {
+        try {
+            BackupPlace place = open(marker.place(), report);
+            if (!place.hasMarker(marker.id())) {
+                throw refusal(
+                        marker,
+                        "it cannot read the schedule's marker there; all voters of meta need the same storage, mounted at the same"
+                                + " path, and the same archiveKey. If the place was emptied, repeat 'quorate backup schedule'");
+            }
+            return place;
+        } catch (IOException e) {
+            throw refusal(marker, BackupException.describe(e));
+        } catch (IllegalArgumentException e) {
+            throw refusal(marker, e.getMessage());
+        }
+    }
+
+    private BackupPlace open(String place, BackupReport report) throws IOException {
+        if (!AllowedPlaces.allow(settings.places(), place)) {
+            throw new IllegalArgumentException("its 'backupPlaces' allow "
+                    + (settings.places().isEmpty() ? "no place" : "only " + String.join(", ", settings.places())));
+        }
+        return new BackupPlace(store(place), settings.key(), report);
+    }
+
+    private synchronized ArchiveStore store(String place) {
+        opened.keySet().removeIf(other -> !other.equals(place));
+        return opened.computeIfAbsent(place, settings.stores());
+    }
+
+    private AdminException refusal(Marker marker, String why) {
+        return new AdminException("REFUSED", "node " + node + " cannot back up to " + marker.place() + ": " + why);
+    }
+}

@@ -1,0 +1,102 @@
+package io.quorate.failover.backup;
+
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * The metadata's document {@code backup/schedule}, which decides when a run is due. It holds no credentials and no key. Times are those
+ * of the metadata leaders' wall clocks. Pure. API: internal.
+ *
+ * @param id names the marker by which a node recognizes the place
+ * @param sinceMillis when backups to this place were first scheduled
+ */
+public record StoredSchedule(UUID id, String place, long everyMillis, int keep, long sinceMillis, History history) {
+    static final String KEY = "backup/schedule";
+
+    private static final long GRACE_MILLIS = 10_000;
+    private static final long FIRST_RETRY_MILLIS = 5_000;
+    private static final int MAX_DOUBLINGS = 8;
+    private static final int MAX_PROBLEMS = 5;
+    private static final int MAX_PROBLEM_CHARS = 500;
+
+    /**
+     * What the runs so far have achieved. A number or time is 0 until there is one.
+     *
+     * @param attemptMillis when the latest run began if it succeeded, and when it ended if it failed
+     * @param failures how many runs have failed since the last success
+     */
+    public record History(
+            int number,
+            long completeMillis,
+            long attemptMillis,
+            int failures,
+            @IfSet List<String> problems) {
+        static final History NONE = new History(0, 0, 0, 0, List.of());
+    }
+
+    /** A schedule for the same place keeps its history, so setting it again does not hide an overdue backup. */
+    static StoredSchedule replacing(Optional<StoredSchedule> old, UUID id, BackupSchedule wanted, long nowMillis) {
+        Optional<StoredSchedule> same = old.filter(stored -> stored.place.equals(wanted.place()));
+        History past = same.map(StoredSchedule::history).orElse(History.NONE);
+        return new StoredSchedule(
+                id,
+                wanted.place(),
+                wanted.every().toMillis(),
+                wanted.keep(),
+                same.map(StoredSchedule::sinceMillis).orElse(nowMillis),
+                past.failures == 0 ? past : new History(past.number, past.completeMillis, 0, 0, past.problems));
+    }
+
+    StoredSchedule succeeded(int number, long startedMillis, boolean complete, List<String> warnings) {
+        return with(new History(
+                number, complete ? startedMillis : history.completeMillis, startedMillis, 0, brief(warnings)));
+    }
+
+    StoredSchedule failed(long nowMillis, String why) {
+        return with(new History(
+                history.number, history.completeMillis, nowMillis, history.failures + 1, brief(List.of(why))));
+    }
+
+    private StoredSchedule with(History next) {
+        return new StoredSchedule(id, place, everyMillis, keep, sinceMillis, next);
+    }
+
+    private static List<String> brief(List<String> problems) {
+        return problems.stream()
+                .limit(MAX_PROBLEMS)
+                .map(text -> text.substring(0, Math.min(text.length(), MAX_PROBLEM_CHARS)))
+                .toList();
+    }
+
+    /** A run that a change of leaders cut short leaves no trace, so it is still due for the next leader. */
+    boolean isDue(long nowMillis) {
+        return nowMillis >= dueMillis(nowMillis);
+    }
+
+    private long dueMillis(long nowMillis) {
+        // An attempt in the future comes from a wrong clock, which must not suspend the backups.
+        if (history.attemptMillis == 0 || history.attemptMillis > nowMillis + GRACE_MILLIS) {
+            return nowMillis;
+        }
+        return history.attemptMillis
+                + (history.failures == 0
+                        ? everyMillis
+                        : Math.min(everyMillis, FIRST_RETRY_MILLIS << Math.min(history.failures - 1, MAX_DOUBLINGS)));
+    }
+
+    ScheduleStatus status(long nowMillis) {
+        long ageMillis = nowMillis - (history.completeMillis == 0 ? sinceMillis : history.completeMillis);
+        return new ScheduleStatus(
+                new BackupSchedule(place, Duration.ofMillis(everyMillis), keep),
+                Optional.of(history.number).filter(number -> number > 0),
+                Optional.of(history.completeMillis).filter(millis -> millis > 0).map(Instant::ofEpochMilli),
+                Duration.ofMillis(Math.max(0, ageMillis)),
+                Math.abs(ageMillis) > 2 * everyMillis + GRACE_MILLIS,
+                Instant.ofEpochMilli(dueMillis(nowMillis)),
+                history.problems);
+    }
+}
