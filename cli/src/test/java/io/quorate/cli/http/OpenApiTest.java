@@ -32,6 +32,9 @@ class OpenApiTest {
                     .as(name)
                     .isEqualTo(route.role().map(AccessRole::toString).orElse("none"));
             assertThat(parameters(operation, "query")).as(name).containsExactlyInAnyOrderElementsOf(route.parameters());
+            assertThat(parameters(operation, "header").contains(HttpRoute.IDEMPOTENCY_KEY))
+                    .as("%s lists the idempotency key", name)
+                    .isEqualTo(route.honoursIdempotencyKey());
             assertThat(parameters(operation, "path"))
                     .as(name)
                     .isEqualTo(Pattern.compile("\\{(\\w+)")

@@ -22,7 +22,7 @@ final class ApplicationApi {
 
     static CompletableFuture<HttpReply> append(ShardTarget shard, HttpCall call) {
         DataOptions.requireUnconditional(call);
-        ShardClient client = shard.writer(call);
+        ShardClient client = shard.writer();
         return client.append(call.body(), DataOptions.concern(shard, call), client.defaultTimeout())
                 .thenApply(outcome -> reply(shard, outcome));
     }

@@ -73,7 +73,8 @@ public final class ClusterApi implements NodeModule {
                         ChangeStream::open),
                 read("GET", "shards/{shard}/items", ItemApi.LIST_PARAMETERS, ItemApi::list),
                 read("GET", ITEM, ItemApi.READ_PARAMETERS, ItemApi::get),
-                write("POST", ITEM, KeyApi.WRITE_PARAMETERS, ItemApi::update));
+                // Only gossip shards have items, and they store no idempotency keys.
+                data("POST", ITEM, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, ItemApi::update));
     }
 
     private List<HttpRoute> clusterRoutes() {
@@ -160,8 +161,11 @@ public final class ClusterApi implements NodeModule {
         return data(method, path, AccessRole.READER, Lane.KEYS, parameters, operation);
     }
 
+    /** The operation gets a client that carries the request's idempotency key, so it cannot write without it. */
     private HttpRoute write(String method, String path, Set<String> parameters, DataOperation operation) {
-        return data(method, path, AccessRole.WRITER, Lane.KEYS, parameters, operation);
+        DataOperation keyed = (shard, call) -> operation.answer(shard.withKeyOf(call), call);
+        return data(method, path, AccessRole.WRITER, Lane.KEYS, parameters, keyed)
+                .honouringIdempotencyKey();
     }
 
     private HttpRoute data(

@@ -155,6 +155,6 @@ final class ItemApi {
 
     private static MultiMasterClient writer(ShardTarget shard, HttpCall call) {
         DataOptions.requireUnconditional(call);
-        return MultiMasterClient.of(shard.requireGossip().writer(call)).withConcern(DataOptions.concern(shard, call));
+        return MultiMasterClient.of(shard.requireGossip().writer()).withConcern(DataOptions.concern(shard, call));
     }
 }

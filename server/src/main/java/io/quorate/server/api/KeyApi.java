@@ -116,7 +116,7 @@ final class KeyApi {
     }
 
     static KvClient writer(ShardTarget shard, HttpCall call) {
-        return KvClient.of(shard.requireKv().writer(call)).withConcern(DataOptions.concern(shard, call));
+        return KvClient.of(shard.requireKv().writer()).withConcern(DataOptions.concern(shard, call));
     }
 
     static HttpReply reply(KvWritten written) {

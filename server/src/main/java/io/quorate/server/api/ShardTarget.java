@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
+import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.ShardDescriptor;
@@ -19,16 +20,21 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
     }
 
     /** Returns the client for a request's write. Every route that writes data gets its client here. */
-    ShardClient writer(HttpCall call) {
+    ShardClient writer() {
         if (id().equals(ShardId.METADATA)) {
             throw new HttpProblem(
                     409, "REFUSED", "shard " + ShardId.METADATA + " is the cluster's own; its keys cannot be written");
         }
+        return client;
+    }
+
+    /** Returns the shard with a client whose writes carry the request's idempotency key, if it has one. */
+    ShardTarget withKeyOf(HttpCall call) {
         // The key may be bare or a quoted string.
-        return call.header("Idempotency-Key")
+        return call.header(HttpRoute.IDEMPOTENCY_KEY)
                 .map(text -> HttpProblem.validated(() -> new IdempotencyKey(text.replaceFirst("^\"(.*)\"$", "$1"))))
-                .map(client::idempotent)
-                .orElse(client);
+                .map(key -> new ShardTarget(cluster, descriptor, client.idempotent(key)))
+                .orElse(this);
     }
 
     ShardTarget requireKv() {

@@ -157,6 +157,7 @@ final class Dispatcher {
     private CompletableFuture<HttpReply> serve(Exchange exchange, HttpCall call) {
         Lane lane = call.route().lane();
         guard.check(call);
+        refuseIgnoredKey(call);
         if (lane == Lane.KEYS || lane == Lane.ADMIN) {
             accepted.enter();
             exchange.releases.add(accepted::leave);
@@ -174,6 +175,18 @@ final class Dispatcher {
                                 ? received.thenComposeAsync(action, call.executor())
                                 : action.apply(ready))
                 .thenApply(reply -> lane == Lane.KEYS ? reserved(exchange, reply) : reply);
+    }
+
+    /** A caller that sends a key repeats its request without looking, so a route must not act on it and forget the key. */
+    private static void refuseIgnoredKey(HttpCall call) {
+        HttpRoute route = call.route();
+        if (route.changes()
+                && !route.honoursIdempotencyKey()
+                && call.header(HttpRoute.IDEMPOTENCY_KEY).isPresent()) {
+            throw HttpProblem.invalid(route.method() + " " + route.path() + " does not take an "
+                    + HttpRoute.IDEMPOTENCY_KEY + ", because it cannot store one; send the request without it,"
+                    + " and read the present state before you repeat it");
+        }
     }
 
     private CompletableFuture<Void> admitAndRead(Exchange exchange, HttpCall call, Lane lane) {

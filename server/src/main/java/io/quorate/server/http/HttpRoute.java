@@ -15,6 +15,8 @@ import java.util.concurrent.CompletableFuture;
  * @param role the least role that may call it; empty if anyone may
  * @param parameters the query parameters that it accepts
  * @param blocks whether the action needs a thread of its own
+ * @param honoursIdempotencyKey whether the action applies a request once for each {@value #IDEMPOTENCY_KEY}, on whichever node it
+ *     arrives and across restarts. Any other route that changes something refuses that header before its action runs
  */
 public record HttpRoute(
         String method,
@@ -23,7 +25,10 @@ public record HttpRoute(
         Lane lane,
         Set<String> parameters,
         boolean blocks,
+        boolean honoursIdempotencyKey,
         AsyncAction action) {
+    public static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
     /** Answers a request, or throws {@link HttpProblem}. */
     public interface Action {
         /** @throws IOException if the request's body cannot be read */
@@ -49,6 +54,7 @@ public record HttpRoute(
                 lane,
                 parameters,
                 true,
+                false,
                 call -> CompletableFuture.completedFuture(action.answer(call)));
     }
 
@@ -60,11 +66,16 @@ public record HttpRoute(
             Lane lane,
             Set<String> parameters,
             AsyncAction action) {
-        return new HttpRoute(method, path, role, lane, parameters, false, action);
+        return new HttpRoute(method, path, role, lane, parameters, false, false, action);
+    }
+
+    /** Returns the same route for an action that stores the request's idempotency key with its change. */
+    public HttpRoute honouringIdempotencyKey() {
+        return new HttpRoute(method, path, role, lane, parameters, blocks, true, action);
     }
 
     /** Returns whether a request may change something. A reader's POST is a query with a body. */
-    boolean changes() {
+    public boolean changes() {
         return !method.equals("GET") && !(method.equals("POST") && role.equals(Optional.of(AccessRole.READER)));
     }
 
