@@ -8,6 +8,8 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
@@ -16,8 +18,12 @@ import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 import software.amazon.awssdk.utils.Md5Utils;
 
-/** An archive in a bucket, below a prefix. Thread-safe. */
+/**
+ * An archive in a bucket, below a prefix. Each call outlasts 20 seconds of throttling or other passing failures, but fails at once if the
+ * server denies it or has never been reached. Thread-safe.
+ */
 public final class S3ArchiveStore implements ArchiveStore {
+    private static final Pattern PLACE = Pattern.compile("s3://([\\w.-]+)(?:/+|\\z)(.*?)/*", Pattern.DOTALL);
     private static final int PRECONDITION_FAILED = 412;
     private static final Duration BASE_UPLOAD_TIMEOUT = Duration.ofSeconds(60);
     /** The slowest upload that is not taken for a stalled one. */
@@ -31,24 +37,55 @@ public final class S3ArchiveStore implements ArchiveStore {
     /**
      * Connects at the first call.
      *
-     * @param place {@code s3://BUCKET/PREFIX}
-     * @throws IllegalArgumentException if it is no such place
+     * @param place {@code s3://BUCKET/PREFIX}, whose prefix is percent-encoded
+     * @throws IllegalArgumentException if it is no such place, or has a query or a fragment
      */
     public S3ArchiveStore(URI place, S3Access access) {
-        this(place, access, bytes -> BASE_UPLOAD_TIMEOUT.plusSeconds(bytes / MIN_BYTES_PER_SECOND));
+        this(textOf(place), access, S3ArchiveStore::uploadTimeout, S3Retries.WINDOW);
     }
 
     /** @param uploadTimeout for all attempts together, by the size in bytes; a socket has no timeout for writes */
-    S3ArchiveStore(URI place, S3Access access, IntFunction<Duration> uploadTimeout) {
-        // A bucket such as backups.2026 is no host name, so URI knows it only as an authority.
-        this.bucket = place.getHost() != null ? place.getHost() : place.getAuthority();
-        if (!"s3".equals(place.getScheme()) || bucket == null || !bucket.matches("[\\w.-]+")) {
-            throw new IllegalArgumentException("'" + place + "' is no place such as s3://bucket/prefix");
+    S3ArchiveStore(String place, S3Access access, IntFunction<Duration> uploadTimeout, Duration retryWindow) {
+        Matcher parts = PLACE.matcher(place);
+        if (!parts.matches()) {
+            throw notAPlace(place);
         }
-        String path = place.getPath().replaceAll("^/+|/+$", "");
-        this.prefix = path.isEmpty() ? "" : path + "/";
+        this.bucket = parts.group(1);
+        this.prefix = parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
         this.uploadTimeout = uploadTimeout;
-        this.client = S3Clients.create(access);
+        this.client = S3Clients.create(access, retryWindow);
+    }
+
+    /**
+     * Returns the archive at {@code s3://BUCKET/PREFIX}. Every character of the prefix stands for itself, except that slashes at its ends
+     * are ignored. It connects at the first call.
+     *
+     * @throws IllegalArgumentException if it is no such place
+     */
+    public static S3ArchiveStore at(String place, S3Access access) {
+        return new S3ArchiveStore(place, access, S3ArchiveStore::uploadTimeout, S3Retries.WINDOW);
+    }
+
+    private static String textOf(URI place) {
+        // A bucket such as backups.2026 is no host name, so URI knows it only as an authority.
+        String bucket = place.getHost() != null ? place.getHost() : place.getAuthority();
+        if (!"s3".equals(place.getScheme()) || bucket == null) {
+            throw notAPlace(place.toString());
+        }
+        String text = "s3://" + bucket + place.getPath();
+        if (place.getRawQuery() != null || place.getRawFragment() != null) {
+            throw new IllegalArgumentException("the path of the URI '" + place + "' ends at '#' or '?'; write them as"
+                    + " %23 and %3F, or name '" + text + "', which releases up to 0.3 used for it");
+        }
+        return text;
+    }
+
+    private static IllegalArgumentException notAPlace(String place) {
+        return new IllegalArgumentException("'" + place + "' is no place such as s3://bucket/prefix");
+    }
+
+    private static Duration uploadTimeout(int bytes) {
+        return BASE_UPLOAD_TIMEOUT.plusSeconds(bytes / MIN_BYTES_PER_SECOND);
     }
 
     private IOException failure(String what, SdkException e) {
@@ -74,9 +111,19 @@ public final class S3ArchiveStore implements ArchiveStore {
             if (e instanceof S3Exception s3 && s3.statusCode() == PRECONDITION_FAILED) {
                 // A retry finds its own object if an earlier attempt succeeded and only the answer was lost.
                 boolean retried = e.numAttempts() == null || e.numAttempts() > 1;
-                return retried && get(name).equals(content);
+                return retried && holds(name, content);
             }
             throw failure("object " + name + " cannot be written", e);
+        }
+    }
+
+    private boolean holds(String name, Bytes content) throws IOException {
+        try {
+            return get(name).equals(content);
+        } catch (NoSuchFileException e) {
+            throw new IOException(
+                    "object " + name + " in " + this + " was deleted while it was written, so its writer is unknown",
+                    e);
         }
     }
 

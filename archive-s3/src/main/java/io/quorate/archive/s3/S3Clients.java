@@ -1,5 +1,6 @@
 package io.quorate.archive.s3;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -15,26 +16,22 @@ import software.amazon.awssdk.profiles.ProfileProperty;
 import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
-import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.utils.ThreadFactoryBuilder;
 
 /** Configures the SDK's client for an archive. */
 final class S3Clients {
-    /** Another operation on the same key was under way. S3 asks the client to retry; it does not mean that the key exists. */
-    private static final int CONFLICT = 409;
 
     private S3Clients() {}
 
-    static S3Client create(S3Access access) {
+    static S3Client create(S3Access access, Duration retryWindow) {
         S3ClientBuilder builder = S3Client.builder()
                 .region(region(access))
                 // Not every server knows trailing checksums. Uploads carry Content-MD5 instead.
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false))
-                .overrideConfiguration(settings -> settings.scheduledExecutorService(timer())
-                        .retryStrategy(retries -> retries.retryOnException(
-                                failure -> failure instanceof S3Exception s3 && s3.statusCode() == CONFLICT)));
+                .overrideConfiguration(settings ->
+                        settings.scheduledExecutorService(timer()).retryStrategy(new S3Retries(retryWindow)));
         access.endpoint().ifPresent(endpoint -> {
             if (endpoint.getHost() == null) {
                 throw new IllegalArgumentException(

@@ -11,6 +11,7 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -23,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Uploads against a server that fails in the ways that S3 documents. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class S3UploadTest {
-    private static final URI PLACE = URI.create("s3://bucket/p");
+    private static final String PLACE = "s3://bucket/p";
     private static final Bytes CONTENT = Bytes.utf8("content");
 
     private final AtomicInteger puts = new AtomicInteger();
@@ -36,7 +37,7 @@ class S3UploadTest {
     }
 
     private S3ArchiveStore store(ScriptedAws.Script script) throws IOException {
-        return new S3ArchiveStore(PLACE, serve(script));
+        return new S3ArchiveStore(PLACE, serve(script), bytes -> Duration.ofMinutes(1), Duration.ofMillis(200));
     }
 
     private static void accept(Exchange exchange) throws IOException {
@@ -106,7 +107,8 @@ class S3UploadTest {
 
     @Test
     void anUploadThatTheServerStopsReadingTimesOut() throws IOException {
-        S3ArchiveStore store = new S3ArchiveStore(PLACE, serve(Exchange::proceed), bytes -> Duration.ofMillis(1500));
+        S3ArchiveStore store =
+                new S3ArchiveStore(PLACE, serve(Exchange::proceed), bytes -> Duration.ofMillis(1500), S3Retries.WINDOW);
         assertThatThrownBy(() -> store.putIfAbsent("a", Bytes.wrap(new byte[32 << 20])))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("timeout");
@@ -128,6 +130,36 @@ class S3UploadTest {
         archive.abandon();
         assertThat(Thread.interrupted()).isTrue();
         assertThat(server.exchanges()).extracting(Exchange::line).contains("DELETE /bucket/p/log/a HTTP/1.1");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "env#2/daily, env%232/daily",
+        "what?x=1, what%3Fx%3D1",
+        "100%, 100%25",
+        "a%20b, a%2520b",
+        "a b+c, a%20b%2Bc",
+        "//a/b//, a/b"
+    })
+    void aPrefixStaysAsTyped(String prefix, String sent) throws IOException {
+        S3Access access = serve(S3UploadTest::accept);
+        S3ArchiveStore store = S3ArchiveStore.at("s3://bucket/" + prefix, access);
+        store.putIfAbsent("a", CONTENT);
+        S3ArchiveStore.at(store.toString(), access).putIfAbsent("a", CONTENT);
+        assertThat(server.exchanges()).extracting(Exchange::line).containsOnly("PUT /bucket/" + sent + "/a HTTP/1.1");
+    }
+
+    @Test
+    void aUriIsDecodedButNeverCut() throws IOException {
+        S3Access access = serve(S3UploadTest::accept);
+        assertThat(new S3ArchiveStore(URI.create("s3://bucket/a%23b"), access)).hasToString("s3://bucket/a#b");
+        for (String cut : List.of("s3://bucket/env#2", "s3://bucket/env?2")) {
+            assertThatThrownBy(() -> new S3ArchiveStore(URI.create(cut), access))
+                    .hasMessageContainingAll("%23", "'s3://bucket/env'");
+        }
+        for (String wrong : List.of("s3://", "s3:///p", "s3://bucket#2/p", "s3://user@bucket/p")) {
+            assertThatThrownBy(() -> S3ArchiveStore.at(wrong, access)).hasMessageContaining("is no place");
+        }
     }
 
     @ParameterizedTest

@@ -57,7 +57,7 @@ final class ScriptedAws implements AutoCloseable {
             answer(status, "<Error><Code>" + code + "</Code><Message>" + message + "</Message></Error>");
         }
 
-        private void write(String text) throws IOException {
+        void write(String text) throws IOException {
             socket.getOutputStream().write(text.getBytes(StandardCharsets.ISO_8859_1));
         }
     }

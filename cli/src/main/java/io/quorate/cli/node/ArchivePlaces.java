@@ -6,7 +6,6 @@ import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.archive.SealedArchiveStore;
 import io.quorate.wal.log.Bytes;
-import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -22,9 +21,8 @@ public record ArchivePlaces(Optional<Bytes> key, S3Access s3) {
 
     /** The archive at a place. */
     public ArchiveStore open(String place) {
-        ArchiveStore plain = place.startsWith("s3://")
-                ? new S3ArchiveStore(URI.create(place), s3)
-                : new DirectoryArchiveStore(Path.of(place));
+        ArchiveStore plain =
+                place.startsWith("s3://") ? S3ArchiveStore.at(place, s3) : new DirectoryArchiveStore(Path.of(place));
         return key.isPresent() ? new SealedArchiveStore(plain, key.get().toArray()) : plain;
     }
 }

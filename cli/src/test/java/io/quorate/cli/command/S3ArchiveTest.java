@@ -197,6 +197,38 @@ class S3ArchiveTest {
     }
 
     @Test
+    void aPrefixStaysAsTypedAndWhatEarlierReleasesWroteIsFound() throws IOException {
+        try (LocalNodes nodes =
+                new LocalNodes(Files.createDirectory(directory.resolve("typed")), 1, "s3:\n  endpoint: " + endpoint)) {
+            nodes.start(1);
+            String at = " --server " + nodes.address(1);
+            run("init" + at);
+            run("shards create orders --replicas 1" + at);
+            assertThat(onPlace("archive start orders --flush 1s" + at, "a b#1?%41")
+                            .status())
+                    .isZero();
+            run("kv put orders k v" + at);
+            await().atMost(PATIENCE)
+                    .until(() -> Archive.find(store("a%20b%231%3F%2541")).isPresent());
+            String there = " --s3-endpoint " + endpoint;
+            assertThat(onPlace("archive verify" + there, "a b#1?%41").out()).contains("whole: ");
+
+            assertThat(onPlace("backup create" + there + at, "old env").status())
+                    .isZero();
+            assertThat(onPlace("backup verify" + there, "old%20env").out()).contains("intact");
+            CommandRun cut = onPlace("backup verify" + there, "old env#2");
+            assertThat(cut.status()).isEqualTo(ExitCode.NOT_FOUND.status());
+            assertThat(onPlace("backup verify" + there, "old%20env#2").err()).contains("'s3://bucket/old env'");
+        }
+    }
+
+    private static CommandRun onPlace(String line, String prefix) {
+        List<String> arguments = new ArrayList<>(List.of(line.split(" ")));
+        arguments.add("s3://bucket/" + prefix);
+        return CommandRun.of(arguments.toArray(String[]::new));
+    }
+
+    @Test
     void ofTwoWritersThatRaceForAVersionOfTheManifestExactlyOneHasItsWay() throws Exception {
         ArchiveStore one = store("race");
         ArchiveStore other = store("race");

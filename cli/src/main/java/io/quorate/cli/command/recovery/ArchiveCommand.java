@@ -75,7 +75,7 @@ public final class ArchiveCommand extends CommandGroup {
                 index = "1",
                 paramLabel = "PLACE",
                 converter = Converters.Place.class,
-                description = "A directory, or s3://bucket/prefix; without spaces.")
+                description = "A directory without spaces, or s3://bucket/prefix.")
         private String place;
 
         @Option(
@@ -134,6 +134,7 @@ public final class ArchiveCommand extends CommandGroup {
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
+            FormerS3Place.of(place).ifPresent(former -> output().note(former.describe()));
             SlotCommand command = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false);
             Logged answer = withAdmin(admin -> {
                 if (!unchecked) {
@@ -210,7 +211,8 @@ public final class ArchiveCommand extends CommandGroup {
 
         @Override
         public void run() {
-            ArchiveManifest manifest = archive.open(place).manifest();
+            ArchiveManifest manifest =
+                    archive.open(archive.locateArchive(place, output)).manifest();
             List<Map<String, Object>> pieces = manifest.pieces().stream()
                     .map(piece -> Map.<String, Object>of(
                             "kind",
@@ -268,7 +270,7 @@ public final class ArchiveCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            Archive found = archive.open(place);
+            Archive found = archive.open(archive.locateArchive(place, output));
             List<String> problems = new ArrayList<>(found.manifest().holes());
             long entries = 0;
             for (ArchivePiece piece : found.manifest().pieces()) {

@@ -4,6 +4,7 @@ import io.quorate.archive.s3.S3Access;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Output;
 import io.quorate.cli.node.ArchivePlaces;
 import io.quorate.failover.backup.Backups;
 import io.quorate.wal.archive.Archive;
@@ -56,6 +57,30 @@ final class ArchiveOptions {
     /** Returns whether the options name a server, of which the nodes may not know. */
     boolean hasEndpoint() {
         return s3Endpoint != null;
+    }
+
+    /** Returns the place from which to read an archive. */
+    String locateArchive(String typed, Output output) {
+        return locate(typed, true, "manifest/", output);
+    }
+
+    /** Returns the place at which to read or write backups. */
+    String locateBackups(String typed, boolean reading, Output output) {
+        return locate(typed, reading, "backup-", output);
+    }
+
+    private String locate(String typed, boolean reading, String marker, Output output) {
+        Optional<FormerS3Place> former = FormerS3Place.of(typed);
+        try {
+            return former.isEmpty()
+                    ? typed
+                    : former.get()
+                            .choose(reading, marker, new ArchivePlaces(Optional.empty(), s3())::open, output::note);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+        } catch (IOException e) {
+            throw failure(e);
+        }
     }
 
     /** @throws CommandFailure if there is none */

@@ -123,8 +123,14 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         Output output;
 
+        /** Opens the place for reading. */
         Backups backups() {
-            return storage.backups(place).withListener(new Progress(output));
+            return open(true);
+        }
+
+        Backups open(boolean reading) {
+            return storage.backups(storage.locateBackups(place, reading, output))
+                    .withListener(new Progress(output));
         }
 
         /** Returns the exit status. */
@@ -175,7 +181,7 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         public Integer call() {
-            return print(cluster.admin(output::progress, backups()::create), "written");
+            return print(cluster.admin(output::progress, open(false)::create), "written");
         }
     }
 

@@ -139,7 +139,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                     ExitCode.USAGE, "a snapshot is of one entry: --to-lsn and --to-time go with --archive");
         }
         Restored done = snapshot == null
-                ? restore(archive.open(place), Optional.of(ArchiveOptions.forNodes(place)))
+                ? restoreArchive(archive.locateArchive(place, output()))
                 : objects(snapshot.shard(), this::restoreSnapshot);
         print(done);
     }
@@ -188,6 +188,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                                     + " is no snapshot, or one of a newer build; 'quorate raid snapshot' writes one"));
             return restore(from, Optional.empty());
         }
+    }
+
+    private Restored restoreArchive(String found) {
+        return restore(archive.open(found), Optional.of(ArchiveOptions.forNodes(found)));
     }
 
     private Restored restore(Archive from, Optional<String> forNodes) {

@@ -9,7 +9,8 @@ import java.util.Map;
 /**
  * Where and how a slot's entries are archived. As text, in {@link io.quorate.wal.slot.Slot#target}: {@code archive:PLACE [compress=lz4|zstd]
  * [flush=SECONDS] [state=SECONDS] [keep=SECONDS] [backlog=BYTES]}.
- * @param place an absolute directory, the same for all nodes of the shard; or {@code s3://bucket/prefix}
+ * @param place an absolute directory, the same for all nodes of the shard; or {@code s3://bucket/prefix} as typed. The text has it as an
+ *     {@link S3PlaceUri}
  * @param compression of what is written, where that makes it smaller
  * @param flush an entry waits at most this long for others to share an object with
  * @param state how often the whole state is archived, too, so that a restore need not begin at the first entry
@@ -21,9 +22,9 @@ public record ArchiveTarget(
     private static final String SCHEME = "archive:";
 
     public ArchiveTarget {
-        if (!place.startsWith("/") && !place.startsWith("s3://") || place.contains(" ")) {
+        if (!place.startsWith("s3://") && (!place.startsWith("/") || place.contains(" "))) {
             throw new IllegalArgumentException(
-                    "an archive is in an absolute directory, which all nodes find, or at s3://bucket/prefix,"
+                    "an archive is at s3://bucket/prefix, or in an absolute directory, which all nodes find,"
                             + " without spaces; not in '" + place + "'");
         }
         if (flush.toSeconds() < 1 || state.toSeconds() < 1 || keep.isNegative()) {
@@ -58,12 +59,21 @@ public record ArchiveTarget(
             }
         }
         return new ArchiveTarget(
-                words[0].substring(SCHEME.length()),
+                S3PlaceUri.decode(words[0].substring(SCHEME.length())),
                 ShipTarget.compression(settings.get("compress")),
                 seconds(settings.get("flush")),
                 seconds(settings.get("state")),
                 seconds(settings.get("keep")),
                 bytes(settings.get("backlog")));
+    }
+
+    /** Checks the target of a new slot. Only an existing one may have a prefix that is cut short, so that its archive stays where it is. */
+    static void checkNew(String text) {
+        String place = parse(text).place();
+        if (S3PlaceUri.isCut(text.substring(SCHEME.length()))) {
+            throw new IllegalArgumentException("the prefix in '" + text + "' would be cut to " + place
+                    + "; write '#' as %23 and '?' as %3F, or use the command of this release");
+        }
     }
 
     private static long bytes(String text) {
@@ -84,7 +94,8 @@ public record ArchiveTarget(
     /** The form that {@link #parse} reads. */
     @Override
     public String toString() {
-        return SCHEME + place + " compress=" + compression.name().toLowerCase(Locale.ROOT) + " flush="
+        return SCHEME + S3PlaceUri.encode(place) + " compress="
+                + compression.name().toLowerCase(Locale.ROOT) + " flush="
                 + flush.toSeconds() + " state=" + state.toSeconds() + " keep=" + keep.toSeconds()
                 + (maxBacklogBytes == 0 ? "" : " backlog=" + maxBacklogBytes);
     }

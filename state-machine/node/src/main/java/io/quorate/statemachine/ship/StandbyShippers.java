@@ -157,7 +157,7 @@ public final class StandbyShippers implements AutoCloseable {
     /** @throws IllegalArgumentException if it is no target of a slot; says why */
     public static void check(String target) {
         if (ArchiveTarget.isOne(target)) {
-            ArchiveTarget.parse(target);
+            ArchiveTarget.checkNew(target);
         } else {
             ShipTarget.parse(target);
         }
