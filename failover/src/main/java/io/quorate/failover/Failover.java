@@ -7,6 +7,7 @@ import io.quorate.failover.detector.HealthSettings;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.monitor.HealthMonitor;
 import io.quorate.failover.plan.PlannerActivity;
+import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -58,6 +59,7 @@ public final class Failover implements AutoCloseable {
     private void attachModules() {
         attach(monitor);
         attach(new ArbiterModule());
+        attach(new RejoinModule());
         attach(planner);
     }
 

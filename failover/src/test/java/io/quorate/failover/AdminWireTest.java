@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
+import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
@@ -60,6 +61,7 @@ class AdminWireTest {
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,
+            RejoinModule.class,
             FailoverModule.class,
             ArbiterProtocol.class);
 

@@ -73,6 +73,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                         Code.BACKUP_OVERDUE,
                         Code.ARBITER_PROBLEM,
                         Code.RESTORE_FENCED,
+                        Code.REJOIN_UNFINISHED,
                         Code.HANDOVER_UNFINISHED),
                 ""));
         problems.add(some(messages(Code.LOG_RETAINED), ""));

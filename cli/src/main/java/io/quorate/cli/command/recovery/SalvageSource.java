@@ -2,12 +2,11 @@ package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.failover.salvage.ClusterSalvage;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.wal.io.DurableFiles;
@@ -90,73 +89,15 @@ sealed interface SalvageSource {
 
         @Override
         public void read(SetAsideReplica replica, OutputStream out) throws IOException {
-            String address =
-                    addressOf(replica).orElseThrow(() -> new CommandFailure(ExitCode.UNAVAILABLE, elsewhere(replica)));
-            progress.accept("node " + replica.node() + " reads the replica");
-            long offset = 0;
-            byte[] bytes;
-            SalvageOperations.Page page;
-            do {
-                page = calls.call(
-                        address, SalvageOperations.READ, request(replica, offset), AdminProtocol.MOST_TIMEOUT);
-                bytes = page.base64().toArray();
-                out.write(bytes);
-                offset += bytes.length;
-                if (offset >> 26 != (offset - bytes.length) >> 26) {
-                    progress.accept("saved " + (offset >> 20) + " of " + (page.sizeBytes() >> 20) + " MiB");
-                }
-            } while (offset < page.sizeBytes());
+            ClusterSalvage salvage = new ClusterSalvage(calls, progress);
+            String address = salvage.addressOf(replica)
+                    .orElseThrow(() -> new CommandFailure(ExitCode.UNAVAILABLE, ClusterSalvage.elsewhere(replica)));
+            salvage.read(address, replica, out);
         }
 
         @Override
         public Optional<String> discard(SetAsideReplica replica) {
-            Optional<String> address = addressOf(replica);
-            address.ifPresent(
-                    at -> calls.call(at, SalvageOperations.DISCARD, request(replica, 0), AdminProtocol.MOST_TIMEOUT));
-            try {
-                calls.onMetadata(SalvageOperations.FORGET, request(replica, 0));
-            } catch (AdminException e) {
-                if (address.isEmpty() || !e.error().equals("UNKNOWN_OPERATION")) {
-                    throw e;
-                }
-                return Optional.of("if 'quorate status' names it after all nodes are upgraded, repeat this");
-            }
-            return address.isPresent()
-                    ? Optional.empty()
-                    : Optional.of("only the report is deleted, because " + elsewhere(replica));
-        }
-
-        private static String elsewhere(SetAsideReplica replica) {
-            return "no running node has the files; if the disk of " + replica.node()
-                    + " still exists, repeat this there with --data-directory";
-        }
-
-        private static SalvageOperations.Request request(SetAsideReplica replica, long offset) {
-            return new SalvageOperations.Request(replica.id(), offset);
-        }
-
-        /** Finds the running node that has a replica. A removed node is known only by its report. */
-        private Optional<String> addressOf(SetAsideReplica replica) {
-            return calls.everybody().nodes().stream()
-                    .filter(node -> node.setAside().contains(replica))
-                    .map(node -> node.address())
-                    .filter(address -> holds(address, replica))
-                    .findFirst()
-                    .or(() -> Optional.of(reportedAddress(replica)).filter(address -> holds(address, replica)));
-        }
-
-        private String reportedAddress(SetAsideReplica replica) {
-            return calls.onMetadata(SalvageOperations.LOCATE, request(replica, 0))
-                    .address();
-        }
-
-        private boolean holds(String address, SetAsideReplica replica) {
-            try {
-                calls.call(address, SalvageOperations.HOLDS, request(replica, 0));
-                return true;
-            } catch (AdminException absent) {
-                return false; // A caller without the role is refused again when it asks for the report.
-            }
+            return new ClusterSalvage(calls, progress).discard(replica);
         }
     }
 }

@@ -1,0 +1,220 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.procedure.Step;
+import io.quorate.failover.rejoin.RejoinListener;
+import io.quorate.failover.rejoin.RejoinPlan;
+import io.quorate.failover.rejoin.StandbyRejoin;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Former primaries on the nodes a1 to a4 have each acknowledged a write that their successors on node b lack. */
+@Tag("integration")
+class StandbyRejoinTest {
+    private static final List<String> ADDRESSES = MovableNodes.freeAddresses(5);
+    private static final List<String> SHARDS = List.of("raft", "paxos", "blocked", "witnessed", "replaced", "promoted");
+    private static final String AT_A = " --server " + ADDRESSES.get(0);
+    private static final String AT_B = " --server " + ADDRESSES.get(4);
+
+    @TempDir
+    private static Path directory;
+
+    private static MovableNodes nodes;
+    private static ClusterAdmin admin;
+
+    /** Confirms by running an action. */
+    private record Operator(Runnable atConfirmation) implements RejoinListener {
+        @Override
+        public void progress(String line) {}
+
+        @Override
+        public void note(String text) {}
+
+        @Override
+        public void confirm() {
+            atConfirmation.run();
+        }
+    }
+
+    @BeforeAll
+    static void diverge() throws IOException {
+        nodes = new MovableNodes(directory, Optional.empty());
+        startA();
+        nodes.start("b", ADDRESSES.get(4), List.of());
+        nodes.run("init --voters 1 --server " + String.join(",", ADDRESSES.subList(0, 4)));
+        nodes.run("init --voters 1" + AT_B);
+        for (String shard : SHARDS) {
+            nodes.run("shards create " + shard + " --nodes " + (shard.equals("witnessed") ? "a1,a2" : "a1")
+                    + " --consensus " + (shard.equals("paxos") ? "paxos" : "raft") + AT_A);
+            nodes.run("standby create " + shard + " --replicas 1" + AT_B);
+            nodes.run("standby attach " + shard + " " + ADDRESSES.get(4) + AT_A);
+            nodes.run("kv put " + shard + " first shipped" + AT_A);
+        }
+        for (String shard : SHARDS.subList(0, 4)) {
+            nodes.run("peers add " + shard + " " + ADDRESSES.get(2) + " --role observer" + AT_A);
+        }
+        nodes.run("peers add witnessed " + ADDRESSES.get(3) + " --role witness" + AT_A);
+        nodes.run("raid tier witnessed --redundancy raid1:2" + AT_A);
+        SHARDS.forEach(shard -> nodes.eventually("kv get " + shard + " first --consistency eventual" + AT_B));
+        nodes.stop("b");
+        SHARDS.forEach(shard -> nodes.run("kv put " + shard + " unshipped acknowledged" + AT_A));
+        nodes.close();
+        nodes.start("b", ADDRESSES.get(4), List.of());
+        SHARDS.forEach(shard -> nodes.run("standby promote " + shard + " --yes" + AT_B));
+        startA();
+        admin = ClusterAdmin.of(ADDRESSES.get(0));
+        await().atMost(MovableNodes.TIMEOUT).until(() -> SHARDS.stream()
+                .allMatch(shard -> leader(shard).fork().isPresent()));
+    }
+
+    private static void startA() throws IOException {
+        for (int i = 0; i < 4; i++) {
+            nodes.start("a" + (i + 1), ADDRESSES.get(i), List.of());
+        }
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        nodes.close();
+        admin.close();
+    }
+
+    private static ReplicaStatus leader(String shard) {
+        return admin.typed().leader(new ShardId(shard));
+    }
+
+    private static List<String> members(String shard) {
+        return leader(shard).peers().stream()
+                .map(peer -> peer.id().node() + " " + peer.role().name())
+                .sorted()
+                .toList();
+    }
+
+    private static String rejoin(String shard) {
+        return "standby rejoin " + shard + " --yes --save " + directory.resolve(shard) + AT_A;
+    }
+
+    private static StandbyRejoin procedure(String shard, Runnable atConfirmation) {
+        return new StandbyRejoin(
+                admin, new ShardId(shard), directory.resolve(shard), false, new Operator(atConfirmation));
+    }
+
+    /** Waits until a new instance would change something. */
+    private static Step.Act<RejoinPlan.Saved> nextAct(StandbyRejoin rejoin) {
+        return (Step.Act<RejoinPlan.Saved>)
+                await().atMost(MovableNodes.TIMEOUT).until(() -> rejoin.next(0), step -> !(step instanceof Step.Wait));
+    }
+
+    private static void assertFollows(String shard) {
+        assertThat(directory.resolve(shard)).content().contains("unshipped").doesNotContain("first");
+        nodes.run("standby attach " + shard + " " + ADDRESSES.get(0) + AT_B);
+        nodes.run("kv put " + shard + " second followed" + AT_B);
+        nodes.eventually("kv get " + shard + " second --consistency eventual" + AT_A);
+    }
+
+    private static String status() {
+        return nodes.attempt("status --json" + AT_A).out();
+    }
+
+    @Test
+    void theObserverStaysOneAndTheWitnessReturnsOnceTheStandbyFollows() {
+        CommandRun run = nodes.attempt(rejoin("witnessed"));
+        assertThat(run.status()).as("%s", run).isZero();
+        assertThat(members("witnessed")).containsExactly("a1 VOTER", "a2 VOTER", "a3 OBSERVER");
+        assertThat(run.err()).contains("lacks its witness a4", "kept its old log as raid1:2");
+        assertThat(status()).contains("witnessed has 2 of its 3 voters");
+        assertFollows("witnessed");
+        nodes.eventually("repair witnessed" + AT_A);
+        assertThat(members("witnessed")).containsExactly("a1 VOTER", "a2 VOTER", "a3 OBSERVER", "a4 WITNESS");
+        assertThat(status()).doesNotContain("voters_missing");
+    }
+
+    @Test
+    void aCommandThatEndedDuringTheRemovalIsRepeatedAfterARestart() throws IOException {
+        nodes.stop("a3");
+        CommandRun first = nodes.attempt(rejoin("blocked") + " --timeout 5s");
+        nodes.stop("a1");
+        nodes.start("a1", ADDRESSES.get(0), List.of());
+        nodes.start("a3", ADDRESSES.get(2), List.of());
+        assertThat(first.status()).as("%s", first).isEqualTo(ExitCode.INDETERMINATE.status());
+        await().atMost(MovableNodes.TIMEOUT).until(() -> admin.typed().shards().stream()
+                .noneMatch(shard -> shard.descriptor().shard().value().equals("blocked")));
+        String unfinished = status();
+
+        assertThat(nodes.run("standby rejoin blocked --yes --save " + directory.resolve("unused") + AT_A))
+                .contains("1 entry", directory.resolve("blocked").toString());
+        assertThat(unfinished).contains("rejoin_unfinished");
+        assertThat(status()).doesNotContain("rejoin_unfinished");
+        assertThat(directory.resolve("unused")).doesNotExist();
+        assertThat(members("blocked")).containsExactly("a1 VOTER", "a3 OBSERVER");
+        assertFollows("blocked");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"raft", "paxos"})
+    void aNewInstanceContinuesAfterEachStepAndLateStepsDoNoHarm(String shard) {
+        assertThat(procedure(shard, () -> {}).nextOfAbort(0)).isInstanceOf(Step.Undone.class);
+        List<Step.Act<RejoinPlan.Saved>> taken = new ArrayList<>();
+        StandbyRejoin rejoin;
+        do {
+            rejoin = procedure(
+                    shard,
+                    () -> assertThat(taken).as("steps before a confirmation").hasSize(1));
+            taken.add(nextAct(rejoin));
+            taken.get(taken.size() - 1).change().run();
+            StandbyRejoin stopped = rejoin;
+            assertThatThrownBy(() -> stopped.nextOfAbort(0)).hasMessageContaining("cannot be undone");
+        } while (!(rejoin.next(0) instanceof Step.Done));
+        assertFollows(shard);
+
+        taken.subList(1, taken.size()).forEach(late -> late.change().run());
+        assertThat(members(shard)).containsExactly("a1 VOTER", "a3 OBSERVER");
+        assertThat(leader(shard).consensus()).isEqualTo(shard);
+        assertThat(nodes.run("kv get " + shard + " second --consistency eventual" + AT_A))
+                .isEqualTo("followed");
+        assertThat(status()).doesNotContain("rejoin_unfinished");
+    }
+
+    @Test
+    void aShardThatTookTheNameMeanwhileIsLeftAlone() {
+        nextAct(procedure("replaced", () -> {})).change().run();
+        nextAct(procedure("replaced", () -> {}));
+        nodes.run("shards create replaced --nodes a2" + AT_A);
+        nodes.run("kv put replaced k kept" + AT_A);
+
+        CommandRun repeated = nodes.attempt(rejoin("replaced"));
+        assertThat(repeated.status()).as("%s", repeated).isEqualTo(ExitCode.REFUSED.status());
+        assertThat(nodes.run("kv get replaced k" + AT_A)).isEqualTo("kept");
+        assertThat(status()).doesNotContain("rejoin_unfinished");
+    }
+
+    @Test
+    void neitherAnotherFileNorAShardThatWasPromotedMeanwhileIsDestroyed() throws IOException {
+        Path file = Files.writeString(directory.resolve("promoted"), "other\n");
+        assertThat(nodes.attempt(rejoin("promoted")).status()).isEqualTo(ExitCode.USAGE.status());
+        assertThat(file).hasContent("other");
+        Files.delete(file);
+
+        StandbyRejoin rejoin = procedure("promoted", () -> nodes.run("standby promote promoted --yes" + AT_A));
+        assertThatThrownBy(rejoin::run).hasMessageContaining("took entries while");
+        assertThat(nodes.run("kv get promoted unshipped" + AT_A)).isEqualTo("acknowledged");
+    }
+}
