@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.failover.handover.StandbySwitchover;
 import io.quorate.statemachine.client.ClientConfig;
@@ -12,6 +13,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.route.Router;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -282,6 +284,10 @@ class HandOverTest {
                         .isFalse());
                 load.checkAllIn(key -> moved.shard(ORDERS));
                 assertThat(two.atA("standby switchover orders " + b + " --yes")).endsWith("is its standby");
+                // A runner that was replaced during the switchover may deliver its release of the arbiter only now.
+                int former = atB.typed().leader(ORDERS).life().orElseThrow() - 1;
+                List.of(atA, atB).forEach(site -> NodeModules.calls(site)
+                        .onLeader(ArbiterProtocol.REMOVE, new ArbiterProtocol.Remove(ORDERS, false, former)));
                 assertThat(two.atB("standby list orders")).contains("LEASED", "writes wait for it", "third", "archive");
                 List.of(a, b).forEach(HandOverTest::awaitHealthy);
 

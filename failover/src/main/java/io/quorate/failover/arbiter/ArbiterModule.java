@@ -35,7 +35,7 @@ public final class ArbiterModule implements NodeModule {
 
         node.serve(ArbiterProtocol.STATUS, call -> status(led(call)));
         node.serve(ArbiterProtocol.SET, call -> setup.set(led(call), call));
-        node.serve(ArbiterProtocol.REMOVE, call -> remove(led(call), call.force()));
+        node.serve(ArbiterProtocol.REMOVE, call -> remove(led(call), call));
         node.serve(ArbiterProtocol.TAKE_OVER, call -> standby.takeOver(led(call)));
 
         node.serve(ArbiterProtocol.STANDBY_POLL, call -> standby.poll(led(call), call));
@@ -68,10 +68,15 @@ public final class ArbiterModule implements NodeModule {
         return ArbiterStore.update(led(arguments).replica(), arguments.id(), rule);
     }
 
-    private Empty remove(GuardedShard shard, boolean force) {
-        shard.confirmedTerms().ifPresent(terms -> {
+    private Empty remove(GuardedShard shard, ArbiterProtocol.Remove request) {
+        // The terms are read first, so they cannot be those that the shard was given in a later timeline.
+        Optional<GuardTerms> present = shard.confirmedTerms();
+        if (request.untilTimeline() > 0 && shard.standing().history().life() > request.untilTimeline()) {
+            return EMPTY;
+        }
+        present.ifPresent(terms -> {
             if (terms.stage() == GuardStage.PRIMARY) {
-                setup.remove(shard, terms, force);
+                setup.remove(shard, terms, request.force());
             } else if (standby.release(shard, terms.id()) != Vote.RELEASED) {
                 throw ArbiterProtocol.refused("standby " + shard.name() + " is being promoted, which cannot be undone");
             }

@@ -68,7 +68,13 @@ public final class ArbiterProtocol {
             ShardId shard, ShardId arbiterShard, String slot, long promoteAfterMillis, List<String> addresses)
             implements ShardRequest {}
 
-    public record Remove(ShardId shard, @IfSet boolean force) implements ShardRequest {}
+    /** @param untilTimeline if not 0, a shard in a later timeline keeps its arbiter; release 0.3 ignores this */
+    public record Remove(
+            ShardId shard, @IfSet boolean force, @IfSet int untilTimeline) implements ShardRequest {
+        public Remove(ShardId shard, boolean force) {
+            this(shard, force, 0);
+        }
+    }
 
     public record Query(ShardId shard, boolean dryRun) implements ShardRequest {}
 

@@ -1,19 +1,21 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.Work.NOTHING;
+import static io.quorate.failover.handover.Work.all;
+import static io.quorate.failover.handover.Work.each;
+import static io.quorate.failover.handover.Work.poll;
+import static io.quorate.failover.handover.Work.say;
+
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.statemachine.cluster.recovery.LostPromotion;
-import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Inheritance;
-import io.quorate.wal.ship.Numbering;
-import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Promotes the halves of a finished split again after a recovery has lost their promotion. The recovery only marks the split as unfinished,
@@ -24,11 +26,13 @@ public final class RecoveredHalves {
 
     /** Marks a shard's split as unfinished if the recovered shard is a half of it that has lost its promotion. */
     public static void reopenSplit(ClusterAdmin admin, ShardId split, ShardId recovered) {
-        StoredPlan plan = new StoredPlan(new ShardLeader(admin, ShardId.METADATA), split, true);
+        ClusterPort cluster = new AdminPort(admin, line -> {});
+        StoredPlan plan = new StoredPlan(cluster, split, true);
+        plan.load();
         boolean isHalf = plan.find().filter(HandOverPlan::isSplit).stream()
                 .flatMap(found -> found.successors().stream())
                 .anyMatch(half -> half.shard().equals(recovered));
-        if (isHalf && plan.isAt(Stage.DONE) && hasLostPromotion(new ShardLeader(admin, recovered))) {
+        if (isHalf && plan.isAt(Stage.DONE) && hasLostPromotion(new ShardLeader(cluster, recovered))) {
             plan.advance(Stage.COMMITTED);
         }
     }
@@ -43,27 +47,24 @@ public final class RecoveredHalves {
     }
 
     /** The split shard still ships its log if it exists. The half has lost later writes in any case, so its versions jump. */
-    static void promote(ClusterAdmin admin, HandOverPlan plan, Consumer<String> progress) {
-        ShardLeader source = new ShardLeader(admin, plan.shard());
-        for (HandOverPlan.Successor successor : plan.successors()) {
-            ShardLeader half = new ShardLeader(admin, successor.shard());
+    static Work promote(ClusterPort cluster, HandOverPlan plan) {
+        ShardLeader source = new ShardLeader(cluster, plan.shard());
+        return each(plan.successors(), successor -> {
+            ShardLeader half = new ShardLeader(cluster, successor.shard());
             if (!half.exists() || !hasLostPromotion(half)) {
-                continue;
+                return NOTHING;
             }
             long last = source.exists() ? source.state().lsn() : 0;
-            LogState state = Attempts.settled(
-                    System.nanoTime() + ClusterCalls.STEP.toNanos(),
-                    "shard " + half.id,
-                    half::state,
-                    now -> now.lsn() >= last);
-            if (state.timelines().lives().isEmpty()) {
-                progress.accept("shard " + half.id + " has no state left, and stays a standby; see 'quorate status'");
-                continue;
-            }
-            progress.accept("promoting shard " + half.id + " again, after entry " + state.lsn());
-            Inheritance keys = KeyDivision.inheritance(
-                    plan.division().orElseThrow(), half.id, List.of(), VersionSupport.OWNERSHIP);
-            half.inherit(state, keys.stamped(Numbering.Stamp.at(Instant.now(), true)));
-        }
+            return poll(ClusterCalls.STEP.toNanos(), half::state, now -> now.lsn() >= last, state -> {
+                if (state.timelines().lives().isEmpty()) {
+                    return say("shard " + half.id + " has no state left, and stays a standby; see 'quorate status'");
+                }
+                Inheritance keys = KeyDivision.inheritance(
+                        plan.division().orElseThrow(), half.id, List.of(), VersionSupport.OWNERSHIP);
+                return all(
+                        say("promoting shard " + half.id + " again, after entry " + state.lsn()),
+                        half.inherit(state, keys.stamped(cluster.stampAfterLoss())));
+            });
+        });
     }
 }

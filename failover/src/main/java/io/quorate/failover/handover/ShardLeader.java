@@ -1,33 +1,47 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.Work.NOTHING;
+import static io.quorate.failover.handover.Work.all;
+import static io.quorate.failover.handover.Work.attempt;
+import static io.quorate.failover.handover.Work.change;
+import static io.quorate.failover.handover.Work.check;
+import static io.quorate.failover.handover.Work.each;
+import static io.quorate.failover.handover.Work.fail;
+import static io.quorate.failover.handover.Work.poll;
+import static io.quorate.failover.handover.Work.pollUntil;
+import static io.quorate.failover.handover.Work.read;
+import static io.quorate.failover.handover.Work.timed;
+
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
+import io.quorate.statemachine.cluster.protocol.HandOverPlan.Successor;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.rpc.Attempts;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.slot.SlotCommand;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Calls a shard's leader. It remembers the address, so that no search lengthens the pause of writes. Blocking; not thread-safe. */
+/** Reads and changes one shard through its leader. Methods that take several calls, or wait, return {@link Work}. */
 final class ShardLeader {
     /** A standby that needs no longer than this for its backlog is close enough to stop writes. */
     private static final long CLOSE_NANOS = 500_000_000;
@@ -36,38 +50,19 @@ final class ShardLeader {
     private static final long REPORT_NANOS = 2_000_000_000;
 
     final ShardId id;
-    private final ClusterCalls calls;
-    private Optional<String> address = Optional.empty();
+    private final ClusterPort cluster;
 
-    ShardLeader(ClusterAdmin admin, ShardId id) {
+    ShardLeader(ClusterPort cluster, ShardId id) {
         this.id = id;
-        this.calls = NodeModules.calls(admin);
+        this.cluster = cluster;
     }
 
     <Q, R> R call(AdminOperation<Q, R> operation, Q request) {
-        return call(operation, request, calls.deadline());
+        return cluster.call(id, operation, request, cluster.timeout());
     }
 
-    <Q, R> R call(AdminOperation<Q, R> operation, Q request, long deadline) {
-        return calls.eventually(deadline, "the leader of shard " + id, () -> {
-            String leader =
-                    address.orElseGet(() -> calls.locateLeader(id, List.of()).address());
-            address = Optional.of(leader);
-            try {
-                return calls.call(leader, operation, request);
-            } catch (AdminException e) {
-                address = Optional.empty();
-                throw switch (e.error()) {
-                    case "UNKNOWN_OPERATION" ->
-                        new AdminException(
-                                "UNSUPPORTED",
-                                "the leader of shard " + id + " runs release 0.2 or older; upgrade its nodes first",
-                                e);
-                    case "UNKNOWN_SHARD" -> new AdminException("NOT_LEADER", e.getMessage(), e);
-                    default -> e;
-                };
-            }
-        });
+    private <R> R ask(AdminOperation<LogOps.Of, R> operation, long nanos) {
+        return cluster.call(id, operation, new LogOps.Of(id), Duration.ofNanos(Math.max(0, nanos)));
     }
 
     AdminException refusal(String why) {
@@ -75,13 +70,18 @@ final class ShardLeader {
     }
 
     boolean exists() {
-        return calls.shards(calls.deadline()).stream()
+        return cluster.shards().stream()
                 .anyMatch(
                         record -> record.descriptor().shard().equals(id) && record.state() != ShardInfo.State.REMOVED);
     }
 
     LogState state() {
         return call(HandOverOps.STATE, new LogOps.Of(id));
+    }
+
+    /** Checks the state while writes are stopped, so the call is not retried after the deadline. */
+    Work checkState(long deadline, Consumer<LogState> objection) {
+        return timed(now -> check(() -> objection.accept(ask(HandOverOps.STATE, deadline - now))));
     }
 
     /** Returns the state of a shard that can hand its writes over, and refuses any other. */
@@ -102,12 +102,16 @@ final class ShardLeader {
         if (id.equals(ShardId.METADATA)) {
             throw refusal("holds the cluster's metadata, and can be neither split nor switched over");
         }
-        ReplicaStatus leader = calls.awaitLeaderOrMaster(id, calls.deadline());
+        ReplicaStatus leader = cluster.leader(id);
         if (leader.isMultiMaster()) {
             throw refusal(
                     "uses gossip, whose replicas cannot all stop taking writes at one point; this needs Raft or Paxos");
         }
         return leader;
+    }
+
+    Successor identity() {
+        return new Successor(id, describe().descriptor().orElseThrow().cluster().toString());
     }
 
     List<String> addresses() {
@@ -117,16 +121,29 @@ final class ShardLeader {
                 .toList();
     }
 
+    /** Returns the routes that name this shard, by their names. */
+    Map<String, Route> routes() {
+        Map<String, Route> routes =
+                new TreeMap<>(cluster.call(ShardId.METADATA, ShardOps.ROUTES, AdminOperation.EMPTY, cluster.timeout())
+                        .routes());
+        routes.values().removeIf(route -> !route.shards().contains(id));
+        return routes;
+    }
+
     List<SlotInfo> slots() {
         return call(LogOps.SLOTS, new LogOps.Of(id)).slots();
     }
 
     /** Creates those of the slots whose names the shard does not have. */
-    void ensure(List<SlotCommand> wanted) {
-        List<String> present = slots().stream().map(SlotInfo::name).toList();
-        wanted.stream()
-                .filter(slot -> !present.contains(slot.slot()))
-                .forEach(slot -> call(LogOps.CHANGE_SLOT, LogOps.SlotChange.of(id, slot)));
+    Work ensure(List<SlotCommand> wanted) {
+        return read(() -> {
+            List<String> present = slots().stream().map(SlotInfo::name).toList();
+            return each(wanted, slot -> present.contains(slot.slot()) ? NOTHING : changeSlot(slot));
+        });
+    }
+
+    Work changeSlot(SlotCommand command) {
+        return change(() -> call(LogOps.CHANGE_SLOT, LogOps.SlotChange.of(id, command)));
     }
 
     static SlotCommand copyOf(SlotInfo slot, String target) {
@@ -139,38 +156,37 @@ final class ShardLeader {
                 slot.awaited().orElse(false));
     }
 
-    void demote() {
-        call(LogOps.DEMOTE, new LogOps.Demote(id, Optional.empty(), Optional.empty()));
+    Work demote() {
+        return change(() -> call(LogOps.DEMOTE, new LogOps.Demote(id, Optional.empty(), Optional.empty())));
     }
 
     /** Lets a demoted shard take writes again, unless its log has changed since this state was read. */
-    void resume(LogState seen) {
-        try {
-            if (seen.standby()) {
-                inherit(seen, new Inheritance(List.of(), Optional.empty()));
-            }
-        } catch (AdminException e) {
-            throw e.error().equals("INCOMPLETE")
-                    ? new AdminException("CHANGED", "another command has changed the role of shard " + id, e)
-                    : e;
-        }
+    Work resume(LogState seen) {
+        return attempt(
+                seen.standby() ? inherit(seen, Inheritance.NOTHING) : NOTHING,
+                AdminException.class,
+                e -> fail(
+                        e.error().equals("INCOMPLETE")
+                                ? new AdminException(
+                                        "CHANGED", "another command has changed the role of shard " + id, e)
+                                : e));
     }
 
-    /** Tries to end the pause of writes after a failure, and returns that failure with what became of the shard. */
-    AdminException undo(AdminException failure, Runnable steps) {
-        try {
-            steps.run();
-            return new AdminException(
-                    "FAILED",
-                    failure.getMessage() + "; shard " + id + " takes writes again, and the command may be repeated",
-                    failure);
-        } catch (AdminException e) {
-            return new AdminException(
-                    "INDETERMINATE",
-                    failure.getMessage() + "; shard " + id + " may take no writes until you repeat the command ("
-                            + e.getMessage() + ")",
-                    failure);
-        }
+    /** Tries to end the pause of writes after a failure, and then fails with what became of the shard. */
+    Work undo(AdminException failure, Work steps) {
+        return all(
+                attempt(
+                        steps,
+                        AdminException.class,
+                        e -> fail(new AdminException(
+                                "INDETERMINATE",
+                                failure.getMessage() + "; shard " + id
+                                        + " may take no writes until you repeat the command (" + e.getMessage() + ")",
+                                failure))),
+                fail(new AdminException(
+                        "FAILED",
+                        failure.getMessage() + "; shard " + id + " takes writes again, and the command may be repeated",
+                        failure)));
     }
 
     /** Returns whether a promoted shard has the whole log of its predecessor. */
@@ -181,10 +197,10 @@ final class ShardLeader {
                         .isEmpty();
     }
 
-    void inherit(LogState predecessor, Inheritance inheritance) {
-        call(
+    Work inherit(LogState predecessor, Inheritance inheritance) {
+        return change(() -> call(
                 HandOverOps.INHERIT,
-                new HandOverOps.Inherit(id, predecessor.lsn(), predecessor.history(), inheritance.encode()));
+                new HandOverOps.Inherit(id, predecessor.lsn(), predecessor.history(), inheritance.encode())));
     }
 
     void changeKeys(KeysCommand command) {
@@ -192,54 +208,51 @@ final class ShardLeader {
     }
 
     /** Waits until the standbys of these slots are close behind a shard that still takes writes. */
-    void catchUp(List<String> names, Consumer<String> progress) {
-        for (int round = 0; round < MAX_ROUNDS; round++) {
-            long began = System.nanoTime();
-            awaitSent(names, state().lsn(), progress);
-            if (System.nanoTime() - began < CLOSE_NANOS) {
-                return;
-            }
-        }
+    Work catchUp(List<String> names) {
+        return catchUp(names, MAX_ROUNDS);
+    }
+
+    private Work catchUp(List<String> names, int rounds) {
+        return timed(began -> all(
+                read(() -> awaitSent(names, state().lsn())),
+                timed(now -> now - began < CLOSE_NANOS || rounds == 1 ? NOTHING : catchUp(names, rounds - 1))));
     }
 
     /** Waits until the receivers of these slots have an entry, and reports how far they are. */
-    void awaitSent(List<String> names, long lsn, Consumer<String> progress) {
-        long deadline = calls.deadline();
-        List<Long> before = List.of();
-        while (true) {
-            List<SlotInfo> lagging = Attempts.settled(
-                    System.nanoTime() + REPORT_NANOS,
-                    "the standbys",
-                    () -> lagging(slots(), names, lsn),
-                    List::isEmpty);
+    Work awaitSent(List<String> names, long lsn) {
+        return timed(now -> awaitSent(names, lsn, now + cluster.timeout().toNanos(), List.of()));
+    }
+
+    private Work awaitSent(List<String> names, long lsn, long deadline, List<Long> before) {
+        return poll(REPORT_NANOS, () -> lagging(slots(), names, lsn), List::isEmpty, lagging -> {
             if (lagging.isEmpty()) {
-                return;
+                return NOTHING;
             }
             // While the state is copied, only the bytes grow.
-            List<Long> now = lagging.stream()
+            List<Long> reached = lagging.stream()
                     .flatMap(slot -> slot.standby().stream())
                     .filter(it -> it.problem().isEmpty())
                     .map(it -> it.applied() == 0 ? it.sentBytes() : it.applied())
                     .toList();
-            deadline = now.isEmpty() || now.equals(before) ? deadline : calls.afterProgress(deadline);
-            before = now;
-            if (ClusterCalls.remaining(deadline).isZero()) {
-                throw new AdminException("BEHIND", describeLag(lagging, lsn));
-            }
-            progress.accept(describeLag(lagging, lsn));
-        }
+            long extension = reached.isEmpty() || reached.equals(before)
+                    ? 0
+                    : cluster.timeoutAfterProgress().toNanos();
+            return timed(now -> {
+                long left = Math.max(deadline - now, extension);
+                return left == 0
+                        ? fail(new AdminException("BEHIND", describeLag(lagging, lsn)))
+                        : all(Work.waiting(describeLag(lagging, lsn)), awaitSent(names, lsn, now + left, reached));
+            });
+        });
     }
 
     /** Waits until a fixed deadline for the receivers to have the last entry of a demoted shard. */
-    void drain(List<String> names, long lsn, long deadline) {
-        List<SlotInfo> lagging = Attempts.settled(
+    Work drain(List<String> names, long lsn, long deadline) {
+        return pollUntil(
                 deadline,
-                "the last entries",
-                () -> lagging(call(LogOps.SLOTS, new LogOps.Of(id), deadline).slots(), names, lsn),
-                List::isEmpty);
-        if (!lagging.isEmpty()) {
-            throw new AdminException("BEHIND", describeLag(lagging, lsn));
-        }
+                now -> lagging(ask(LogOps.SLOTS, deadline - now).slots(), names, lsn),
+                List::isEmpty,
+                lagging -> lagging.isEmpty() ? NOTHING : fail(new AdminException("BEHIND", describeLag(lagging, lsn))));
     }
 
     private List<SlotInfo> lagging(List<SlotInfo> slots, List<String> names, long lsn) {

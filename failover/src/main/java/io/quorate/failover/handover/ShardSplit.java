@@ -1,9 +1,21 @@
 package io.quorate.failover.handover;
 
-import io.quorate.statemachine.cluster.admin.ShardCreation;
-import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import static io.quorate.failover.handover.Work.NOTHING;
+import static io.quorate.failover.handover.Work.all;
+import static io.quorate.failover.handover.Work.attempt;
+import static io.quorate.failover.handover.Work.change;
+import static io.quorate.failover.handover.Work.check;
+import static io.quorate.failover.handover.Work.done;
+import static io.quorate.failover.handover.Work.each;
+import static io.quorate.failover.handover.Work.fail;
+import static io.quorate.failover.handover.Work.pause;
+import static io.quorate.failover.handover.Work.poll;
+import static io.quorate.failover.handover.Work.read;
+import static io.quorate.failover.handover.Work.say;
+import static io.quorate.failover.handover.Work.timed;
+
+import io.quorate.failover.procedure.Procedure;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
-import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
@@ -11,36 +23,32 @@ import io.quorate.statemachine.cluster.protocol.HandOverPlan.Successor;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Compression;
-import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
  * Splits a shard: two standbys catch up, the shard is demoted and sealed, the standbys are promoted, and the routes change. The seal is
- * the point of no return. It is a record in the shard's own log, so it excludes any promotion of that shard. An instance serves one call.
+ * the point of no return. It is a record in the shard's own log, so it excludes any promotion of that shard. An instance serves one caller.
  */
 public final class ShardSplit {
     /**
@@ -60,38 +68,64 @@ public final class ShardSplit {
 
     private static final List<String> SLOTS = ShipTarget.SPLIT_SLOTS;
 
-    private final ClusterAdmin admin;
+    private final ClusterPort cluster;
     private final ShardLeader source;
     private final ShardLeader metadata;
     private final StoredPlan plan;
     private final Consumer<String> progress;
 
     public ShardSplit(ClusterAdmin admin, ShardId shard, Consumer<String> progress) {
-        this.admin = admin;
-        this.source = new ShardLeader(admin, shard);
-        this.metadata = new ShardLeader(admin, ShardId.METADATA);
-        this.plan = new StoredPlan(metadata, shard, true);
+        this(new AdminPort(admin, progress), shard, progress);
+    }
+
+    ShardSplit(ClusterPort cluster, ShardId shard, Consumer<String> progress) {
+        this.cluster = cluster;
+        this.source = new ShardLeader(cluster, shard);
+        this.metadata = new ShardLeader(cluster, ShardId.METADATA);
+        this.plan = new StoredPlan(cluster, shard, true);
         this.progress = progress;
     }
 
     /** Begins or continues the split. */
     public HandOverReport run(Request request) {
-        try {
-            if (plan.find().filter(HandOverPlan::isSplit).isPresent()) {
-                checkSame(request);
-            } else {
-                plan.set(Optional.of(newPlan(request)));
-            }
-            if (plan.isAt(Stage.COMMITTED)) {
-                RecoveredHalves.promote(admin, plan.get(), progress);
-                plan.advance(Stage.DONE);
-            }
-            return plan.get().isDone()
-                    ? new HandOverReport(source.id, names(), Optional.empty(), List.of())
-                    : split(request.maxPause());
-        } catch (IllegalArgumentException e) {
-            throw new AdminException("REFUSED", "shard " + source.id + " cannot be split: " + e.getMessage(), e);
-        }
+        return ScriptLoop.run(() -> forward(request), progress);
+    }
+
+    /** Undoes a split whose shard is not sealed yet, and says what it did. */
+    public String abort() {
+        return ScriptLoop.abort(new SplitAbort(cluster, source.id)::work, progress);
+    }
+
+    /**
+     * Returns {@link #run} and {@link #abort} as steps. The steps carry the progress lines, except for those of the creation of a half,
+     * which go to the constructor's consumer.
+     */
+    public Procedure<HandOverReport> procedure(Request request) {
+        return new Script(() -> forward(request), new SplitAbort(cluster, source.id)::work);
+    }
+
+    private Work forward(Request request) {
+        plan.load();
+        return attempt(
+                all(
+                        read(() -> plan.find().filter(HandOverPlan::isSplit).isPresent()
+                                ? check(() -> checkSame(request))
+                                : storeNewPlan(request)),
+                        read(() -> plan.isAt(Stage.COMMITTED)
+                                ? all(
+                                        RecoveredHalves.promote(cluster, plan.get()),
+                                        change(() -> plan.advance(Stage.DONE)))
+                                : NOTHING),
+                        read(() -> plan.get().isDone()
+                                ? done(new HandOverReport(source.id, names(), Optional.empty(), List.of()))
+                                : split(request.maxPause()))),
+                IllegalArgumentException.class,
+                e -> fail(new AdminException(
+                        "REFUSED", "shard " + source.id + " cannot be split: " + e.getMessage(), e)));
+    }
+
+    private List<ShardLeader> halves() {
+        return names().stream().map(half -> new ShardLeader(cluster, half)).toList();
     }
 
     private List<ShardId> names() {
@@ -118,7 +152,7 @@ public final class ShardSplit {
         }
     }
 
-    private HandOverPlan newPlan(Request request) {
+    private Work storeNewPlan(Request request) {
         ReplicaStatus leader = source.describe();
         if (source.state().standby()) {
             throw source.refusal("is a standby, and only a primary can be split");
@@ -127,12 +161,12 @@ public final class ShardSplit {
                 ? List.of(new ShardId(source.id + "-a"), new ShardId(source.id + "-b"))
                 : request.halves();
         for (ShardId half : halves) {
-            if (new ShardLeader(admin, half).exists()) {
+            if (new ShardLeader(cluster, half).exists()) {
                 throw new AdminException(
                         "EXISTS", "there is a shard " + half + " already; choose other names with --into");
             }
         }
-        Route division = KeyDivision.of(source.id, List.copyOf(routes().values()), halves, request.boundary());
+        Route division = KeyDivision.of(source.id, List.copyOf(source.routes().values()), halves, request.boundary());
         List<SlotInfo> slots = source.slots();
         if (slots.stream().map(SlotInfo::name).anyMatch(SLOTS::contains)) {
             throw source.refusal("has a slot with one of the names " + SLOTS + ", which a split needs");
@@ -141,25 +175,25 @@ public final class ShardSplit {
         if (request.archives().isPresent() && archives(slots).isEmpty()) {
             throw source.refusal("has no archive to continue; leave out --archive");
         }
+        List<String> warnings = new ArrayList<>();
         for (ShardId half : halves) {
             metadata.call(ShardOps.CREATE, creation(half, leader).on(voters(leader), true));
             for (SlotInfo slot : archives(slots)) {
-                admin.checkArchive(
-                                source.id,
-                                archiveOf(half, slot, request.archives()).place())
-                        .forEach(progress);
+                warnings.addAll(cluster.checkArchive(
+                        source.id, archiveOf(half, slot, request.archives()).place()));
             }
         }
-        String cluster = leader.descriptor().orElseThrow().cluster().toString();
-        return new HandOverPlan(
+        String clusterId = leader.descriptor().orElseThrow().cluster().toString();
+        HandOverPlan first = new HandOverPlan(
                 source.id,
-                UUID.randomUUID(),
+                cluster.newId(),
                 Stage.PREPARING,
-                halves.stream().map(half -> new Successor(half, cluster)).toList(),
+                halves.stream().map(half -> new Successor(half, clusterId)).toList(),
                 Optional.of(division),
                 request.archives(),
                 List.of(),
                 Optional.empty());
+        return all(each(warnings, Work::say), change(() -> plan.set(Optional.of(first))));
     }
 
     /** A sealed shard cannot detach a standby any more, which could later be promoted beside the halves. */
@@ -198,13 +232,6 @@ public final class ShardSplit {
         return new ArchiveTarget(place, old.compression(), old.flush(), old.state(), old.keep(), old.maxBacklogBytes());
     }
 
-    private Map<String, Route> routes() {
-        Map<String, Route> routes = new TreeMap<>(
-                metadata.call(ShardOps.ROUTES, AdminOperation.EMPTY).routes());
-        routes.values().removeIf(route -> !route.shards().contains(source.id));
-        return routes;
-    }
-
     private static List<NodeId> voters(ReplicaStatus leader) {
         return leader.peers().stream()
                 .filter(peer -> peer.role() == Role.VOTER)
@@ -222,85 +249,117 @@ public final class ShardSplit {
                 leader.descriptor().orElseThrow().consensus());
     }
 
-    private HandOverReport split(Duration maxPause) {
+    private Work split(Duration maxPause) {
         ReplicaStatus leader = source.describe();
-        List<ShardLeader> halves =
-                names().stream().map(half -> new ShardLeader(admin, half)).toList();
         LogState before = source.state();
-        if (!before.sealed() && plan.isAt(Stage.ABORTING)) {
+        if (before.sealed()) {
+            // Once the routes have changed, the halves are in use, and may have been demoted or split themselves.
+            boolean rerouted = source.routes().isEmpty();
+            return all(
+                    rerouted ? NOTHING : refill(leader, before),
+                    read(() -> handOver(leader, before, rerouted, Optional.empty())));
+        }
+        if (plan.isAt(Stage.ABORTING)) {
             throw source.refusal("has a split that is being undone; finish that with --abort first");
         }
-        // Once the routes have changed, the halves are in use, and may have been demoted or split themselves.
-        boolean rerouted = before.sealed() && routes().isEmpty();
-        if (!before.sealed()) {
-            copy(leader, halves);
-        } else if (!rerouted) {
-            refill(leader, halves, before);
-        }
-        long began = System.nanoTime();
-        LogState last = before.sealed() ? before : seal(halves, began + maxPause.toNanos());
+        return all(copy(leader), timed(began -> {
+            Optional<Long> pausedAt = before.standby() ? Optional.empty() : Optional.of(began);
+            AtomicReference<LogState> last = new AtomicReference<>();
+            return all(
+                    attempt(
+                            seal(began + maxPause.toNanos(), last::set),
+                            AdminException.class,
+                            e -> source.undo(e, read(this::resume))),
+                    read(() -> handOver(leader, last.get(), false, pausedAt)));
+        }));
+    }
+
+    /** Promotes the halves of a sealed shard, and sends its clients to them. */
+    private Work handOver(ReplicaStatus leader, LogState last, boolean rerouted, Optional<Long> pausedAt) {
         List<SlotInfo> slots = source.slots();
-        if (!rerouted) {
-            halves.forEach(half -> promote(half, last, slots));
-        }
-        progress.accept("changing the routes");
-        changeRoutes();
-        long pause = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
-        progress.accept("the halves take the writes");
-        List<String> notes = notes(leader, last, slots);
-        notes.addAll(0, ShardTrim.afterSplit(admin, leader.application(), halves, last));
-        plan.takeOverAbort(); // An abort that lost against the seal may have marked the plan.
-        plan.advance(Stage.DONE);
-        return new HandOverReport(source.id, names(), before.standby() ? Optional.empty() : Optional.of(pause), notes);
+        List<String> notes = new ArrayList<>();
+        return all(
+                rerouted
+                        ? NOTHING
+                        : each(halves(), half -> say("promoting shard " + half.id, promote(half, last, slots))),
+                say("changing the routes"),
+                timed(now -> changeRoutes(now + cluster.timeout().toNanos())),
+                timed(now -> all(
+                        say("the halves take the writes"),
+                        ShardTrim.afterSplit(cluster, leader.application(), halves(), last, notes::add),
+                        plan.takeOverAbort(NOTHING), // An abort that lost against the seal may have marked the plan.
+                        change(() -> plan.advance(Stage.DONE)),
+                        read(() -> {
+                            notes.addAll(notes(leader, last, slots));
+                            Optional<Long> pause = pausedAt.map(began -> TimeUnit.NANOSECONDS.toMillis(now - began));
+                            return done(new HandOverReport(source.id, names(), pause, notes));
+                        }))));
     }
 
-    private void create(ShardLeader half, ReplicaStatus leader) {
-        if (!half.exists()) {
-            new ShardCreation(NodeModules.calls(admin), progress).create(creation(half.id, leader));
-        }
+    private Work create(ShardLeader half, ReplicaStatus leader) {
+        return read(() -> half.exists() ? NOTHING : change(() -> cluster.create(creation(half.id, leader))));
     }
 
-    private void copy(ReplicaStatus leader, List<ShardLeader> halves) {
-        for (int i = 0; i < halves.size(); i++) {
-            ShardLeader half = halves.get(i);
-            create(half, leader);
-            checkUnpromoted(half);
-            progress.accept("copying shard " + source.id + " to " + half.id);
-            ShipTarget target = new ShipTarget(half.addresses(), Optional.of(half.id), Compression.NONE);
-            source.ensure(List.of(new SlotCommand(
-                    SlotCommand.Operation.CREATE, SLOTS.get(i), Lsn.ZERO, 0, target.toString(), false)));
-        }
-        source.catchUp(SLOTS, progress);
-        addOtherMembers(leader, halves);
-        if (routes().values().stream()
+    private Work copy(ReplicaStatus leader) {
+        return all(
+                each(
+                        halves(),
+                        half -> all(
+                                create(half, leader),
+                                check(() -> checkUnpromoted(half)),
+                                say("copying shard " + source.id + " to " + half.id),
+                                read(() -> attach(half)))),
+                source.catchUp(SLOTS),
+                addOtherMembers(leader),
+                check(this::checkRoutes),
+                // Writes stop only if the plan is still this one, and the metadata can be written.
+                change(() -> plan.advance(Stage.PREPARING)),
+                source.catchUp(SLOTS));
+    }
+
+    private Work attach(ShardLeader half) {
+        ShipTarget target = new ShipTarget(half.addresses(), Optional.of(half.id), Compression.NONE);
+        String slot = SLOTS.get(names().indexOf(half.id));
+        return source.ensure(
+                List.of(new SlotCommand(SlotCommand.Operation.CREATE, slot, Lsn.ZERO, 0, target.toString(), false)));
+    }
+
+    private void checkRoutes() {
+        if (source.routes().values().stream()
                 .map(route -> KeyDivision.apply(division(), source.id, route))
                 .toList()
                 .isEmpty()) {
             throw source.refusal("has lost its route; add that again, or use --abort");
         }
-        plan.advance(
-                Stage.PREPARING); // Writes stop only if the plan is still this one, and the metadata can be written.
-        source.catchUp(SLOTS, progress);
     }
 
     /** A witness can join only when the half has its primary's feature level. */
-    private void addOtherMembers(ReplicaStatus leader, List<ShardLeader> halves) {
-        leader.peers().stream().filter(peer -> peer.role() != Role.VOTER).forEach(peer -> halves.stream()
-                .filter(half -> !half.describe().peers().contains(peer))
-                .forEach(half -> admin.addPeer(half.id, peer.address(), peer.role())));
+    private Work addOtherMembers(ReplicaStatus leader) {
+        List<Peer> others = leader.peers().stream()
+                .filter(peer -> peer.role() != Role.VOTER)
+                .toList();
+        return each(
+                others,
+                peer -> each(
+                        halves(),
+                        half -> half.describe().peers().contains(peer)
+                                ? NOTHING
+                                : change(() -> cluster.addPeer(half.id, peer))));
     }
 
     /** A sealed shard still ships its log, so a half that was lost can be made again. */
-    private void refill(ReplicaStatus leader, List<ShardLeader> halves, LogState last) {
-        for (ShardLeader half : halves) {
-            create(half, leader);
-            Attempts.settled(
-                    NodeModules.calls(admin).deadline(),
-                    "shard " + half.id,
-                    half::state,
-                    state -> state.lsn() >= last.lsn());
-        }
-        addOtherMembers(leader, halves);
+    private Work refill(ReplicaStatus leader, LogState last) {
+        return all(
+                each(
+                        halves(),
+                        half -> all(
+                                create(half, leader),
+                                poll(
+                                        cluster.timeout().toNanos(),
+                                        half::state,
+                                        state -> state.lsn() >= last.lsn(),
+                                        state -> NOTHING))),
+                addOtherMembers(leader));
     }
 
     private void checkUnpromoted(ShardLeader half) {
@@ -314,44 +373,45 @@ public final class ShardSplit {
                 "was promoted outside the split; save what was written to it, remove it, and repeat the command");
     }
 
-    private LogState seal(List<ShardLeader> halves, long deadline) {
-        progress.accept("stopping writes to shard " + source.id);
-        try {
-            source.demote();
+    /** Demotes and seals the shard, and passes its last state on. */
+    private Work seal(long deadline, Consumer<LogState> sealed) {
+        return all(say("stopping writes to shard " + source.id, source.demote()), read(() -> {
             LogState last = source.checkedState();
             if (!last.standby()) {
                 throw source.refusal("was promoted again by another command");
             }
             List<SlotInfo> slots = source.slots();
             checkDependents(last, slots, plan.get().archives());
-            progress.accept("sending the entries up to " + last.lsn());
-            source.drain(
-                    Stream.concat(SLOTS.stream(), archives(slots).stream().map(SlotInfo::name))
-                            .toList(),
-                    last.lsn(),
-                    deadline);
-            for (ShardLeader half : halves) {
-                LogState state = half.call(HandOverOps.STATE, new LogOps.Of(half.id), deadline);
-                if (state.lsn() != last.lsn() || !state.history().equals(last.history())) {
-                    throw half.refusal("is not an exact copy of " + source.id);
-                }
-            }
-            // An abort that begins after this finds the shard demoted, so the log decides between its promotion and the
-            // seal.
-            plan.confirm();
-            progress.accept("sealing shard " + source.id);
+            List<String> receivers = Stream.concat(
+                            SLOTS.stream(), archives(slots).stream().map(SlotInfo::name))
+                    .toList();
             // The log refuses this history if the shard was promoted again since it was read. It keeps only the LSN.
             Bytes history = last.timelines()
                     .promoted(plan.get().id(), new Lsn(last.lsn()), false)
                     .encode();
-            source.call(LogOps.DEMOTE, new LogOps.Demote(source.id, Optional.of(true), Optional.of(history)));
-            return last;
-        } catch (AdminException e) {
-            throw source.undo(e, this::resume);
-        }
+            return all(
+                    say("sending the entries up to " + last.lsn()),
+                    source.drain(receivers, last.lsn(), deadline),
+                    each(
+                            halves(),
+                            half -> half.checkState(deadline, state -> {
+                                if (state.lsn() != last.lsn()
+                                        || !state.history().equals(last.history())) {
+                                    throw half.refusal("is not an exact copy of " + source.id);
+                                }
+                            })),
+                    // An abort that begins after this finds the shard demoted, so the log decides between its promotion
+                    // and the seal.
+                    change(plan::confirm),
+                    change("sealing shard " + source.id, () -> {
+                        source.call(
+                                LogOps.DEMOTE, new LogOps.Demote(source.id, Optional.of(true), Optional.of(history)));
+                        sealed.accept(last);
+                    }));
+        }));
     }
 
-    private void resume() {
+    private Work resume() {
         LogState state = source.state();
         // Only a shard that has lost the split's slots can belong to a later switchover. The others need no metadata to
         // resume.
@@ -359,11 +419,10 @@ public final class ShardSplit {
                 && plan.read().filter(stored -> !stored.isSplit()).isPresent()) {
             throw source.refusal("is being switched over by another command");
         }
-        source.resume(state);
+        return source.resume(state);
     }
 
-    private void promote(ShardLeader half, LogState last, List<SlotInfo> slots) {
-        progress.accept("promoting shard " + half.id);
+    private Work promote(ShardLeader half, LogState last, List<SlotInfo> slots) {
         List<SlotCommand> inherited = new ArrayList<>();
         readers(slots).forEach(slot -> inherited.add(ShardLeader.copyOf(slot, "")));
         archives(slots)
@@ -371,14 +430,13 @@ public final class ShardSplit {
                         slot, archiveOf(half.id, slot, plan.get().archives()).toString())));
         LogState state = half.state();
         if (state.standby()) {
-            half.inherit(last, KeyDivision.inheritance(division(), half.id, inherited, last.featureLevel()));
-            return;
+            return half.inherit(last, KeyDivision.inheritance(division(), half.id, inherited, last.featureLevel()));
         }
         boolean undivided = last.timers() > 0 && state.timers() > 0 && state.timersDividedAtLsn() <= last.lsn();
         if (undivided || !ShardLeader.continues(state, last)) {
             throw promotedEarly(half);
         }
-        half.ensure(inherited);
+        return half.ensure(inherited);
     }
 
     private static Stream<SlotInfo> readers(List<SlotInfo> slots) {
@@ -387,21 +445,23 @@ public final class ShardSplit {
     }
 
     /** Another shard of the same route may be split at the same time. */
-    private void changeRoutes() {
-        Attempts.eventually(NodeModules.calls(admin).deadline(), "the routes", () -> {
-            try {
-                routes().forEach((name, route) -> metadata.call(
+    private Work changeRoutes(long deadline) {
+        Work changes = read(() -> each(
+                source.routes().entrySet(),
+                route -> change(() -> metadata.call(
                         ShardOps.CHANGE_ROUTE,
                         new ShardOps.Reroute(
-                                name,
+                                route.getKey(),
                                 false,
-                                Optional.of(route),
-                                Optional.of(KeyDivision.apply(division(), source.id, route)),
-                                List.of(source.id))));
-                return AdminOperation.EMPTY;
-            } catch (AdminException e) {
-                throw e.error().equals("CHANGED") ? new AdminException("CONFLICT", e.getMessage(), e) : e;
-            }
+                                Optional.of(route.getValue()),
+                                Optional.of(KeyDivision.apply(division(), source.id, route.getValue())),
+                                List.of(source.id))))));
+        return attempt(changes, AdminException.class, e -> {
+            AdminException failure =
+                    e.error().equals("CHANGED") ? new AdminException("CONFLICT", e.getMessage(), e) : e;
+            return timed(now -> Attempts.mayPass(failure) && now - deadline < 0
+                    ? all(pause(Work.SHORTEST_POLL_NANOS), changeRoutes(deadline))
+                    : fail(failure));
         });
     }
 
@@ -416,75 +476,5 @@ public final class ShardSplit {
                         layout -> notes.add("run 'quorate raid tier' for each half, to keep its old log as " + layout));
         notes.add("after a minute, free the old shard's space with 'quorate shards remove " + source.id + "'");
         return notes;
-    }
-
-    /** Undoes a split whose shard is not sealed yet, and says what it did. */
-    public String abort() {
-        if (plan.unfinished().isEmpty()) {
-            return "shard " + source.id + " has no unfinished split";
-        }
-        if (!source.exists()) {
-            plan.set(Optional.empty());
-            return "shard " + source.id + " was removed, so " + names() + " are left as they are";
-        }
-        LogState state = unsealedState();
-        List<ShardLeader> halves = names().stream()
-                .map(half -> new ShardLeader(admin, half))
-                .filter(ShardLeader::exists)
-                .toList();
-        List<ReplicaStatus> replicas = admin.typed().status().stream()
-                .flatMap(node -> node.shards().stream())
-                .toList();
-        halves.forEach(half -> checkOnlyCopy(half, state, replicas));
-        plan.beginAbort();
-        progress.accept("undoing the split");
-        source.resume(unsealedState());
-        source.slots().stream().map(SlotInfo::name).filter(SLOTS::contains).forEach(slot -> admin.typed()
-                .changeSlot(source.id, SlotCommand.of(SlotCommand.Operation.DROP, slot)));
-        ClusterCalls calls = NodeModules.calls(admin);
-        // The groups tell these halves from those of a later split.
-        List<ShardOps.Name> copies = calls.shards(calls.deadline()).stream()
-                .map(record -> record.descriptor())
-                .filter(shard -> names().contains(shard.shard()))
-                .map(shard -> new ShardOps.Name(shard.shard().value(), Optional.of(shard.groupId())))
-                .toList();
-        unsealedState();
-        progress.accept("removing the halves");
-        copies.forEach(copy -> metadata.call(ShardOps.REMOVE, copy));
-        // A member that is down deletes its replicas when it returns.
-        Attempts.settled(
-                System.nanoTime() + ClusterCalls.STEP.toNanos(),
-                "the removal of the halves",
-                () -> halves.stream().noneMatch(ShardLeader::exists),
-                gone -> gone);
-        plan.set(Optional.empty());
-        return "the split is undone, and shard " + source.id + " takes writes";
-    }
-
-    private LogState unsealedState() {
-        LogState state = source.state();
-        if (state.sealed()) {
-            throw source.refusal(
-                    "has handed its keys over permanently; finish the split by repeating the command without --abort");
-        }
-        plan.confirm();
-        return state;
-    }
-
-    /** Asks the replicas, because a half without a leader is one reason to abort. A witness applies nothing, and does not count. */
-    private void checkOnlyCopy(ShardLeader half, LogState original, List<ReplicaStatus> replicas) {
-        for (ReplicaStatus replica : replicas) {
-            if (replica.shard().equals(half.id)
-                    && replica.appliedLsn() > 0
-                    && (!replica.isStandby()
-                            || replica.history()
-                                    .map(LogHistory::decode)
-                                    .flatMap(history ->
-                                            history.objectionTo(original.timelines(), new Lsn(replica.appliedLsn())))
-                                    .isPresent())) {
-                throw half.refusal(
-                        "may have writes that " + source.id + " lacks; save them, remove it, and repeat the command");
-            }
-        }
     }
 }

@@ -1,8 +1,11 @@
 package io.quorate.failover.handover;
 
-import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import static io.quorate.failover.handover.Work.NOTHING;
+import static io.quorate.failover.handover.Work.change;
+import static io.quorate.failover.handover.Work.each;
+import static io.quorate.failover.handover.Work.read;
+
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
-import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -16,7 +19,6 @@ import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.KeysCommand.Operation;
 import io.quorate.wal.ship.OwnedKeys;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -28,15 +30,15 @@ import java.util.function.Consumer;
 public final class ShardTrim {
     private static final long REPORT_NANOS = 2_000_000_000;
 
-    private final ClusterAdmin admin;
+    private final ClusterPort cluster;
     private final ClusterCalls calls;
     private final ShardLeader shard;
     private final Consumer<String> progress;
 
     public ShardTrim(ClusterAdmin admin, ShardId shard, Consumer<String> progress) {
-        this.admin = admin;
+        this.cluster = new AdminPort(admin, progress);
         this.calls = NodeModules.calls(admin);
-        this.shard = new ShardLeader(admin, shard);
+        this.shard = new ShardLeader(cluster, shard);
         this.progress = progress;
     }
 
@@ -50,7 +52,7 @@ public final class ShardTrim {
                 throw shard.refusal("cannot be trimmed: " + why);
             });
         }
-        List<Route> routes = routes();
+        List<Route> routes = List.copyOf(shard.routes().values());
         if (routes.isEmpty()) {
             throw shard.refusal("is in no route, so nothing says which keys it owns; see 'quorate topology show'");
         }
@@ -67,12 +69,6 @@ public final class ShardTrim {
         return others;
     }
 
-    private List<Route> routes() {
-        return calls.onMetadata(ShardOps.ROUTES, AdminOperation.EMPTY).routes().values().stream()
-                .filter(route -> route.shards().contains(shard.id))
-                .toList();
-    }
-
     /** Lets the shard take every key again. It deletes nothing, and keys that it has not dropped yet become readable. */
     public void acceptAll() {
         checkedState();
@@ -82,57 +78,56 @@ public final class ShardTrim {
     /**
      * Lets the halves of a sealed shard drop each other's keys in the background, but only on the evidence that both have its whole log.
      *
-     * @return a note for each half that keeps them
+     * @param notes receives a note for each half that keeps them
      */
-    static List<String> afterSplit(ClusterAdmin admin, String application, List<ShardLeader> halves, LogState last) {
-        boolean complete = halves.stream().allMatch(half -> half.exists() && isSuccessor(half.state(), last));
-        List<String> notes = new ArrayList<>();
-        for (ShardLeader half : halves) {
-            boolean divided =
-                    complete && !half.state().keys().rules().equals(last.keys().rules());
-            if (!KvOwnership.appliesTo(application)) {
-                new ShardTrim(admin, half.id, line -> {})
-                        .startAfterSplit(divided)
-                        .map(why ->
-                                "shard " + half.id + " keeps the other half's data until you run 'quorate shards trim "
-                                        + half.id + "': " + why)
-                        .ifPresent(notes::add);
-            } else if (divided) {
-                half.changeKeys(KeysCommand.of(Operation.DROP));
-            } else if (half.exists()) {
-                notes.add(
-                        "shard " + half.id
-                                + " may still have the other half's keys; run 'quorate shards upgrade' and 'shards trim' for it");
-            }
-        }
-        return notes;
+    static Work afterSplit(
+            ClusterPort cluster, String application, List<ShardLeader> halves, LogState last, Consumer<String> notes) {
+        return read(() -> {
+            boolean complete = halves.stream().allMatch(half -> half.exists() && isSuccessor(half.state(), last));
+            return each(halves, half -> {
+                boolean divided = complete
+                        && !half.state().keys().rules().equals(last.keys().rules());
+                if (!KvOwnership.appliesTo(application)) {
+                    return trimApplication(cluster, half, divided, notes);
+                }
+                if (!divided && half.exists()) {
+                    notes.accept(
+                            "shard " + half.id
+                                    + " may still have the other half's keys; run 'quorate shards upgrade' and 'shards trim' for it");
+                }
+                return divided ? startDrop(half) : NOTHING;
+            });
+        });
     }
 
-    /** Starts the trim of an application that has one, or returns why that has to wait. */
-    private Optional<String> startAfterSplit(boolean divided) {
-        if (!shard.exists()) {
-            return Optional.empty();
+    /** Starts the trim of an application that has one, or notes why that has to wait. */
+    private static Work trimApplication(
+            ClusterPort cluster, ShardLeader half, boolean divided, Consumer<String> notes) {
+        if (!half.exists()) {
+            return NOTHING;
         }
-        TrimSupport support = Attempts.eventually(
-                calls.deadline(),
-                "the members of shard " + shard.id,
-                () -> TrimSupport.survey(calls, shard.describe()));
+        TrimSupport support = cluster.trimSupport(half.id);
         if (support.isAbsent()) {
-            return Optional.empty();
+            return NOTHING;
         }
-        if (!divided) {
-            return Optional.of("the split was below feature level 10, or a half is incomplete");
-        }
-        // Unlike a kv shard, the parent took any key that a later route sent to it.
-        OwnedKeys keys = shard.state().keys();
-        if (!routes().stream().allMatch(route -> keys.ownsAllOf(route, shard.id))) {
-            return Optional.of("a route sends it keys that an earlier split gave away");
-        }
-        Optional<String> objection = support.objection();
-        if (objection.isEmpty()) {
-            shard.changeKeys(KeysCommand.of(Operation.DROP));
-        }
-        return objection;
+        Optional<String> objection = divided
+                ? foreignRoute(half).or(support::objection)
+                : Optional.of("the split was below feature level 10, or a half is incomplete");
+        objection.ifPresent(why -> notes.accept("shard " + half.id
+                + " keeps the other half's data until you run 'quorate shards trim " + half.id + "': " + why));
+        return objection.isEmpty() ? startDrop(half) : NOTHING;
+    }
+
+    /** Unlike a kv shard, the parent took any key that a later route sent to it. */
+    private static Optional<String> foreignRoute(ShardLeader half) {
+        OwnedKeys keys = half.state().keys();
+        return half.routes().values().stream().allMatch(route -> keys.ownsAllOf(route, half.id))
+                ? Optional.empty()
+                : Optional.of("a route sends it keys that an earlier split gave away");
+    }
+
+    private static Work startDrop(ShardLeader half) {
+        return change(() -> half.changeKeys(KeysCommand.of(Operation.DROP)));
     }
 
     private static boolean isSuccessor(LogState half, LogState last) {
@@ -160,7 +155,7 @@ public final class ShardTrim {
 
     /** While another shard is lost or incomplete, this one may have the last copy of its keys. */
     private void checkServes(ShardId other) {
-        if (!new ShardLeader(admin, other).exists()
+        if (!new ShardLeader(cluster, other).exists()
                 || calls.awaitLeaderOrMaster(other, calls.deadline()).isStandby()) {
             throw shard.refusal("may have the last copy of keys of shard " + other
                     + ", which is missing or a standby; restore or promote that first");

@@ -1,5 +1,9 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.Work.NOTHING;
+import static io.quorate.failover.handover.Work.all;
+import static io.quorate.failover.handover.Work.change;
+
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
@@ -7,19 +11,25 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
-import java.util.UUID;
 
 /** A shard's {@link HandOverPlan} in the metadata. A change fails if another command has changed the plan since this one read it. */
 final class StoredPlan {
+    private final ClusterPort cluster;
     private final ShardLeader metadata;
     private final ShardId shard;
-    private Optional<HandOverPlan> seen;
+    private final boolean split;
+    private Optional<HandOverPlan> seen = Optional.empty();
+
+    StoredPlan(ClusterPort cluster, ShardId shard, boolean split) {
+        this.cluster = cluster;
+        this.metadata = new ShardLeader(cluster, ShardId.METADATA);
+        this.shard = shard;
+        this.split = split;
+    }
 
     /** Reads the plan, and refuses if the other kind of hand-over is unfinished. */
-    StoredPlan(ShardLeader metadata, ShardId shard, boolean split) {
-        this.metadata = metadata;
-        this.shard = shard;
-        this.seen = read();
+    void load() {
+        seen = read();
         if (unfinished().filter(plan -> plan.isSplit() != split).isPresent()) {
             throw new AdminException("REFUSED", "shard " + shard + ": " + get().describe());
         }
@@ -57,19 +67,20 @@ final class StoredPlan {
 
     /** The new id keeps an earlier abort from deleting the plan while this one runs. */
     void beginAbort() {
-        set(Optional.of(get().abortedBy(UUID.randomUUID())));
+        set(Optional.of(get().abortedBy(cluster.newId())));
     }
 
-    /** Takes over an abort that another command has begun or finished, and returns whether there was one. */
-    boolean takeOverAbort() {
-        HandOverPlan own = get();
-        Optional<HandOverPlan> stored = read();
-        if (stored.filter(plan -> !plan.equals(own.abortedBy(plan.id()))).isPresent()) {
-            return false;
-        }
-        seen = stored;
-        set(Optional.of(own.abortedBy(UUID.randomUUID())));
-        return true;
+    /** Takes over an abort that another command has begun or finished, and then does the given work. Does nothing if there was none. */
+    Work takeOverAbort(Work then) {
+        return Work.read(() -> {
+            HandOverPlan own = get();
+            Optional<HandOverPlan> stored = read();
+            if (stored.filter(plan -> !plan.equals(own.abortedBy(plan.id()))).isPresent()) {
+                return NOTHING;
+            }
+            seen = stored;
+            return all(change(() -> set(Optional.of(own.abortedBy(cluster.newId())))), then);
+        });
     }
 
     void set(Optional<HandOverPlan> next) {
