@@ -1,0 +1,116 @@
+package io.quorate.failover.handover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.failover.handover.HandOverSimulation.Fault;
+import io.quorate.failover.handover.HandOverSimulation.Scenario;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** A failure names its seed. {@code -Dhandover.seed=N} replays it, and {@code -Dhandover.seeds=N} sets how many run. */
+class HandOverSimulationTest {
+    /** A seed's three lowest bits give the shard an archive, a reader with an observer, and an arbiter. */
+    private static final int SETUPS = 8;
+
+    private static final List<Scenario> PLAIN = List.of(Scenario.SPLIT, Scenario.SWITCHOVER);
+    private static final List<Scenario> ABORTED = List.of(Scenario.ABORTED_SPLIT, Scenario.ABORTED_SWITCHOVER);
+    private static final Set<Fault> RUNNER_FAULTS =
+            EnumSet.complementOf(EnumSet.of(Fault.NONE, Fault.ABORTED, Fault.OVERTAKEN));
+
+    @Test
+    void theRulesHoldUnderRandomFaults() {
+        Long replay = Long.getLong("handover.seed");
+        if (replay != null) {
+            simulate(replay);
+            return;
+        }
+        Set<String> outcomes = new HashSet<>();
+        for (long seed = 0; seed < Long.getLong("handover.seeds", 3000); seed++) {
+            outcomes.addAll(simulate(seed));
+        }
+        assertThat(outcomes).contains("Done", "Undone", "crashed", "CHANGED", "FAILED", "INDETERMINATE", "BEHIND");
+    }
+
+    private static Set<String> simulate(long seed) {
+        HandOverSimulation run =
+                new HandOverSimulation(seed, Scenario.values()[(int) (seed % Scenario.values().length)]);
+        run.runWithRandomFaults();
+        return run.outcomes;
+    }
+
+    @Test
+    void aProcedureFinishesWithoutAnOperatorAfterAFaultAtAnyCall() {
+        for (Fault fault : RUNNER_FAULTS) {
+            atEveryCall(PLAIN, fault, run -> {
+                assertThat(run.outcomes).as(run::toString).contains("Done");
+                assertThat(run.operatorSteps).as(run::toString).isZero();
+            });
+        }
+    }
+
+    @Test
+    void anAbortFinishesWithoutAnOperatorAfterAFaultAtAnyCall() {
+        for (Fault fault : RUNNER_FAULTS) {
+            atEveryCall(ABORTED, fault, run -> {
+                // A late runner can win against the abort, or leave a plan or a slot that the status reports.
+                if (fault != Fault.CRASH_IN_FLIGHT && fault != Fault.DEPOSED) {
+                    assertThat(run.outcomes).as(run::toString).contains("Undone");
+                    assertThat(run.operatorSteps).as(run::toString).isZero();
+                }
+            });
+        }
+    }
+
+    @Test
+    void anAbortAtAnyCallLeavesNothingBehindOrComesTooLate() {
+        Set<Boolean> handedOver = new HashSet<>();
+        atEveryCall(PLAIN, Fault.ABORTED, run -> {
+            ModelShard source = run.world.home.get(HandOverSimulation.ORDERS);
+            handedOver.add(!source.isWritable());
+            if (source.isWritable()) {
+                assertThat(run.outcomes).as(run::toString).containsExactly("Undone");
+                assertThat(run.world.home.plans).as(run::toString).isEmpty();
+                assertThat(run.world.shards()).as(run::toString).allMatch(shard -> shard.id.equals(source.id));
+                assertThat(source.slots.keySet()).as(run::toString).isSubsetOf("archive", "reader", "standby");
+            }
+        });
+        assertThat(handedOver).containsOnly(true, false);
+    }
+
+    @Test
+    void theRulesHoldIfAnotherCommandAbortsAtAnyCall() {
+        Set<String> outcomes = new HashSet<>();
+        atEveryCall(PLAIN, Fault.OVERTAKEN, run -> outcomes.addAll(run.outcomes));
+        atEveryCall(ABORTED, Fault.OVERTAKEN, run -> outcomes.addAll(run.outcomes));
+        assertThat(outcomes).contains("Done", "Undone", "CHANGED", "FAILED", "REFUSED");
+    }
+
+    @Test
+    void aSeedAlwaysRunsTheSameWay() {
+        for (Scenario scenario : Scenario.values()) {
+            HandOverSimulation first = new HandOverSimulation(7, scenario);
+            HandOverSimulation second = new HandOverSimulation(7, scenario);
+            first.runWithRandomFaults();
+            second.runWithRandomFaults();
+            assertThat(second).hasToString(first.toString());
+        }
+    }
+
+    private static void atEveryCall(List<Scenario> scenarios, Fault fault, Consumer<HandOverSimulation> check) {
+        for (Scenario scenario : scenarios) {
+            for (int seed = 0; seed < SETUPS; seed++) {
+                HandOverSimulation run;
+                int call = 0;
+                do {
+                    run = new HandOverSimulation(seed, scenario);
+                    run.runWithFault(call, fault);
+                    check.accept(run);
+                } while (call++ < run.calls);
+            }
+        }
+    }
+}

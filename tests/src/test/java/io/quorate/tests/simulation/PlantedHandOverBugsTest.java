@@ -1,0 +1,75 @@
+package io.quorate.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.simulation.PatchedBuild.Patch;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each case plants a bug in the split or the switchover, and expects their simulation to report the rule that it breaks. */
+@Tag("chaos")
+class PlantedHandOverBugsTest {
+    private static final PatchedTestRun SIMULATION =
+            new PatchedTestRun("failover", "io.quorate.failover.handover.HandOverSimulationTest");
+
+    private static final String RANDOM = "theRulesHoldUnderRandomFaults";
+    private static final String OVERTAKEN = "theRulesHoldIfAnotherCommandAbortsAtAnyCall";
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void aSplitThatSealsWithoutStoppingWritesFirstIsCaught() throws Exception {
+        assertThat(failureWith(
+                        RANDOM,
+                        "ShardSplit",
+                        "source.demote()), read(() -> { LogState last = source.checkedState(); if (!last.standby())",
+                        "NOTHING), read(() -> { LogState last = source.checkedState(); if (false)"))
+                .contains("NO_SILENT_LOSS");
+    }
+
+    @Test
+    void aSplitThatPromotesItsHalvesWithoutASealIsCaught() throws Exception {
+        assertThat(failureWith(OVERTAKEN, "ShardSplit", "Optional.of(true)", "Optional.of(false)"))
+                .contains("ONE_WRITABLE_SIDE");
+    }
+
+    @Test
+    void halvesThatInheritNoArchiveAreCaught() throws Exception {
+        assertThat(failureWith(
+                        RANDOM,
+                        "ShardSplit",
+                        "half.id, inherited, last.featureLevel()",
+                        "half.id, List.of(), last.featureLevel()"))
+                .contains("HEALTHY_MEANS_HEALTHY", "has lost its archive");
+    }
+
+    @Test
+    void anAbortThatRemovesTheHalvesOfALaterSplitIsCaught() throws Exception {
+        assertThat(failureWith(OVERTAKEN, "SplitAbort", "Optional.of(shard.groupId())", "Optional.empty()"))
+                .contains("LAST_COPY_IS_KEPT");
+    }
+
+    @Test
+    void aSealedShardWhoseLostHalfIsNotCreatedAgainIsCaught() throws Exception {
+        assertThat(failureWith(RANDOM, "ShardSplit", "refill(leader, before)", "NOTHING"))
+                .contains("THERE_IS_A_WAY_ON");
+    }
+
+    @Test
+    void aLateReleaseOfTheNewPrimarysArbiterIsCaught() throws Exception {
+        assertThat(failureWith(
+                        "aProcedureFinishesWithoutAnOperatorAfterAFaultAtAnyCall",
+                        "StandbySwitchover",
+                        "removeArbiter(standby.id, timeline)",
+                        "removeArbiter(standby.id, Integer.MAX_VALUE)"))
+                .contains("HEALTHY_MEANS_HEALTHY", "has lost its arbiter");
+    }
+
+    private String failureWith(String test, String className, String before, String after) throws Exception {
+        Patch bug = Patch.ofMain("failover", "io.quorate.failover.handover." + className, before, after);
+        return SIMULATION.failureOf(test, bug, directory);
+    }
+}
