@@ -60,7 +60,7 @@ final class Script implements Procedure<HandOverReport> {
             remaining.push(change);
             return Optional.of(new Step.Act<>(change.progress(), () -> make(change)));
         } else if (work instanceof Work.Yield given) {
-            if (!(given.step() instanceof Step.Wait)) {
+            if (given.isOutcome()) {
                 remaining.push(given);
             }
             return Optional.of(given.step());

@@ -29,7 +29,11 @@ sealed interface Work {
     record Timed(LongFunction<Work> decision) implements Work {}
 
     /** Hands a wait or the outcome to the runner. */
-    record Yield(Step<HandOverReport> step) implements Work {}
+    record Yield(Step<HandOverReport> step) implements Work {
+        boolean isOutcome() {
+            return !(step instanceof Step.Wait);
+        }
+    }
 
     /** Does the parts in order. */
     record All(List<Work> parts) implements Work {}
