@@ -7,6 +7,7 @@ import io.quorate.failover.detector.HealthSettings;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.monitor.HealthMonitor;
 import io.quorate.failover.plan.PlannerActivity;
+import io.quorate.failover.procedure.ProcedureModule;
 import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
@@ -18,7 +19,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs health monitoring and failover on a node. Start one on every node of a cluster; {@code quorate node} does. It begins to work
+ * Runs health monitoring, failover and long operations on a node. Start one on every node of a cluster; {@code quorate node} does. It begins to work
  * when the node joins a cluster, and stops when it or the node is closed. Thread-safe. API: stable.
  */
 public final class Failover implements AutoCloseable {
@@ -60,6 +61,9 @@ public final class Failover implements AutoCloseable {
         attach(monitor);
         attach(new ArbiterModule());
         attach(new RejoinModule());
+        ProcedureModule procedures = new ProcedureModule();
+        attach(procedures);
+        planner.addToTick("adopting operations", procedures::tick);
         attach(planner);
     }
 

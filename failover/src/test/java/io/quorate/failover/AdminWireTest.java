@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
+import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -63,6 +64,7 @@ class AdminWireTest {
             ProtectionLapses.class,
             RejoinModule.class,
             FailoverModule.class,
+            OperationOps.class,
             ArbiterProtocol.class);
 
     private record Message(String name, ObjectNode json) {}

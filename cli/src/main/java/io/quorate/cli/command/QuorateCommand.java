@@ -7,6 +7,7 @@ import io.quorate.cli.command.cluster.LeaderCommand;
 import io.quorate.cli.command.cluster.MembersCommand;
 import io.quorate.cli.command.cluster.NodeCommand;
 import io.quorate.cli.command.cluster.NodesCommand;
+import io.quorate.cli.command.cluster.OperationsCommand;
 import io.quorate.cli.command.cluster.PeersCommand;
 import io.quorate.cli.command.cluster.RepairCommand;
 import io.quorate.cli.command.cluster.ShardsCommand;
@@ -70,6 +71,7 @@ final class QuorateCommand extends CommandGroup {
             TopologyCommand.class,
             LeaderCommand.class,
             FailoverCommand.class,
+            OperationsCommand.class,
             KvCommand.class,
             CrdtCommand.class,
             ConflictsCommand.class,

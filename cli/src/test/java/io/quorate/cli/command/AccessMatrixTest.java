@@ -84,6 +84,7 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
+            operations.list operations.show
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
             AccessRole.OPERATOR, """
@@ -98,6 +99,7 @@ class AccessMatrixTest {
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
             repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear
+            operations.submit operations.join operations.abort
             rejoin.plan rejoin.begin rejoin.end archive.ended salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
             recovery.combine

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.handover.ShardSplit;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Bytes;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -65,7 +69,7 @@ class BackupCommandsTest {
             };
             old.attempt("backup create " + place, line -> {
                 if (line.startsWith("copying shard whole")) {
-                    old.attempt("shards split whole --at m --into left,right --yes", duringSplit);
+                    splitInThisThread(old, duringSplit);
                     old.run("shards remove whole --yes");
                 }
             });
@@ -73,6 +77,15 @@ class BackupCommandsTest {
         assertThat(refused).extracting(CommandRun::status).containsExactly(ExitCode.REFUSED.status());
         assertThat(refused.get(0).err()).contains("the split of [whole] is unfinished");
         assertRestoresUsers(place, "left");
+    }
+
+    /** The cluster's own runner would not wait for a hook. */
+    private static void splitInThisThread(BackupCluster cluster, Consumer<String> hook) {
+        List<ShardId> halves = List.of(new ShardId("left"), new ShardId("right"));
+        try (ClusterAdmin admin = ClusterAdmin.of(cluster.address(1))) {
+            new ShardSplit(admin, new ShardId("whole"), hook)
+                    .run(new ShardSplit.Request(halves, Optional.of("m"), Optional.empty(), BackupCluster.TIMEOUT));
+        }
     }
 
     private static void handOver(BackupCluster cluster) {

@@ -67,6 +67,11 @@ class HttpAccessTest {
             reader GET /api/v1/shards/{shard}/keys/{key}
             reader GET /api/v1/planner
             reader GET /api/v1/losses
+            reader GET /api/v1/operations
+            reader GET /api/v1/operations/{operation}
+            operator POST /api/v1/operations/{operation}/abort
+            operator POST /api/v1/shards/{shard}/split
+            operator POST /api/v1/shards/{shard}/switchover
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query

@@ -2,6 +2,7 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.command.Main;
 import io.quorate.cli.http.ApiCaller.Exchange;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.QuorateServer;
@@ -32,6 +33,7 @@ import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -388,6 +390,46 @@ class HttpApiTest {
         api.delete("losses/orders-1").expect(400, "NOT_CONFIRMED");
         api.delete("losses/orders-1?confirm=true").expect(200);
         api.delete("losses/orders-1?confirm=true").expect(404, "UNKNOWN_LOSS");
+    }
+
+    private static void quorate(String line) {
+        assertThat(Main.commandLine().execute((line + " --server " + ADDRESSES.get(0)).split(" ")))
+                .as(line)
+                .isZero();
+    }
+
+    @Test
+    void theClusterRunsASplitAndASwitchoverCanBeAborted(@TempDir Path directory) throws IOException {
+        api.post("shards", "{'name':'whole','nodes':['n1']}").expect(201);
+        api.post("shards/whole/split", "{}").expect(400, "NOT_CONFIRMED");
+        api.post("shards/whole/split", "{'into':['x'],'confirm':true}").expect(400, "two different names");
+        api.post("shards/whole/split", "{'confirm':true}")
+                .expect(409, "no route")
+                .expect(409, "rejected");
+        quorate("topology apply --yes "
+                + Files.writeString(directory.resolve("route"), "routes: {r: {hash: [whole]}}"));
+
+        // A switchover waits for the standby 'late', whose shard does not exist.
+        api.post("shards", "{'name':'spare','nodes':['n2'],'standby':true}").expect(201);
+        quorate("standby attach whole " + ADDRESSES.get(1) + " --as spare");
+        quorate("standby attach whole " + ADDRESSES.get(1) + " --as late --name late");
+        String waiting = api.post("shards/whole/switchover", "{'standby':['" + ADDRESSES.get(1) + "'],'confirm':true}")
+                .expect(202, "running")
+                .at("/id");
+        api.post("shards/whole/split", "{'confirm':true}").expect(409, waiting);
+        api.post("operations/" + waiting + "/abort", "").expect(200, "aborted");
+        quorate("standby detach whole --yes");
+        quorate("standby detach whole --name late --yes");
+
+        String split =
+                api.post("shards/whole/split", "{'confirm':true}").expect(202).at("/id");
+        eventually(() -> api.get("operations/" + split).expect(200, "is split into whole-a and whole-b"));
+        api.post("operations/" + split + "/abort", "").expect(409, "has finished");
+        api.get("operations").expect(200, waiting);
+        api.get("operations/split-0").expect(404, "UNKNOWN_OPERATION_ID");
+        eventually(() -> api.get("replication/topology").expect(200, split));
+        List.of("whole", "whole-a", "whole-b", "spare").forEach(shard -> api.delete("shards/" + shard + "?confirm=true")
+                .expect(204));
     }
 
     @Test

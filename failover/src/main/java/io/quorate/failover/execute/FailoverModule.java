@@ -25,6 +25,8 @@ import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
+import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -62,10 +64,16 @@ public final class FailoverModule implements NodeModule {
 
     private final HealthSource health;
     private final PlannerCounts counts = new PlannerCounts();
+    private final Map<String, Runnable> ticked = new LinkedHashMap<>();
     private Runnable shutdown = () -> {};
 
     public FailoverModule(HealthSource health) {
         this.health = health;
+    }
+
+    /** Lets other work, which must not block, share the planner's timer. Call it before the module starts. */
+    public void addToTick(String name, Runnable work) {
+        ticked.put(name, work);
     }
 
     public PlannerActivity activity() {
@@ -105,6 +113,7 @@ public final class FailoverModule implements NodeModule {
         node.serve(REBALANCE, rebalancer::answer);
         PeriodicWork.start(timer, "rebalancing", rebalancer::tick, Rebalancer.PERIOD_SECONDS, TimeUnit.SECONDS);
         PeriodicWork.start(timer, "planning failover", loop::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        ticked.forEach((name, work) -> PeriodicWork.start(timer, name, work, TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     private static Policy setPolicy(FailoverStore store, SetPolicy request) {

@@ -43,6 +43,7 @@ final class ApiViews {
             List<RebuildView> rebuilds,
             PlannerView planner,
             List<DecisionView> history,
+            List<OperationView> operations,
             CallerView caller) {
         TopologyView seenBy(CallerView viewer) {
             return new TopologyView(
@@ -56,6 +57,7 @@ final class ApiViews {
                     rebuilds,
                     planner,
                     history,
+                    operations,
                     viewer);
         }
 

@@ -1,6 +1,7 @@
 package io.quorate.server.api;
 
 import io.quorate.failover.execute.FailoverModule;
+import io.quorate.failover.procedure.OperationOps;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
@@ -52,7 +53,17 @@ public final class ClusterApi implements NodeModule {
     }
 
     public List<HttpRoute> routes() {
-        return Stream.concat(dataRoutes().stream(), clusterRoutes().stream()).toList();
+        return Stream.concat(dataRoutes().stream(), Stream.concat(clusterRoutes().stream(), operationRoutes().stream()))
+                .toList();
+    }
+
+    private List<HttpRoute> operationRoutes() {
+        return List.of(
+                status("operations", OperationOps.LIST, OperationApi::list, ApiInput.TIMEOUT),
+                status("operations/{operation}", OperationOps.SHOW, OperationApi::get, ApiInput.TIMEOUT),
+                admin("POST", "operations/{operation}/abort", OperationOps.ABORT, OperationApi::abort),
+                admin("POST", "shards/{shard}/split", OperationOps.SUBMIT, OperationApi::split),
+                admin("POST", "shards/{shard}/switchover", OperationOps.SUBMIT, OperationApi::switchover));
     }
 
     private List<HttpRoute> dataRoutes() {

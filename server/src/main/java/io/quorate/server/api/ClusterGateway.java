@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
@@ -116,7 +117,7 @@ final class ClusterGateway implements AutoCloseable {
         try (admin) {
             return workflow.apply(admin.bindTo(node.cluster()));
         } catch (AdminException e) {
-            throw ApiErrors.of(e, changes && admin.mayHaveChanged());
+            throw ApiErrors.of(e, changes && OperationFailure.mayHaveChanged(e, admin.mayHaveChanged()));
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.failover.detector.Health;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.server.api.ApiViews.DecisionView;
 import io.quorate.server.api.ApiViews.HealthView;
 import io.quorate.server.api.ApiViews.MemberHealthView;
@@ -69,7 +70,11 @@ final class TopologyAssembly {
     }
 
     TopologyView assemble(
-            ClusterId cluster, NodeId self, Optional<FailoverStatus> failover, List<FailoverDecision> history) {
+            ClusterId cluster,
+            NodeId self,
+            Optional<FailoverStatus> failover,
+            List<FailoverDecision> history,
+            List<OperationStatus> operations) {
         status.nodes().forEach(node -> nodes.put(node.name(), node(node)));
         status.shards().forEach(shard -> shards.put(shard.name(), shard(shard)));
         PlanView plan = failover.map(known -> PlanView.of(known.plan())).orElse(new PlanView(List.of(), List.of()));
@@ -86,6 +91,7 @@ final class TopologyAssembly {
                 policy.map(known -> new PlannerView(PolicyView.of(known), planner, plan.actions(), plan.holds()))
                         .orElse(null),
                 history.stream().map(DecisionView::of).toList(),
+                operations.stream().map(OperationView::brief).toList(),
                 null);
     }
 

@@ -5,7 +5,10 @@ import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.failover.procedure.OperationOps;
+import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.server.api.ApiViews.TopologyView;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
@@ -15,6 +18,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import java.time.Duration;
@@ -63,10 +67,12 @@ final class TopologySurvey implements AutoCloseable {
     private final RepeatedCall<PlannerReport> planner = new RepeatedCall<>(threads, System::nanoTime);
     private Optional<MetadataCopy> metadata = Optional.empty();
     private List<FailoverDecision> history = List.of();
+    private List<OperationStatus> operations = List.of();
     private Optional<TopologyView> shared = Optional.empty();
     private long sharedAtNanos;
 
-    private record PlannerReport(FailoverStatus status, List<FailoverDecision> history) {}
+    private record PlannerReport(
+            FailoverStatus status, List<FailoverDecision> history, List<OperationStatus> operations) {}
 
     TopologySurvey(ModuleContext node) {
         this.node = node;
@@ -108,12 +114,13 @@ final class TopologySurvey implements AutoCloseable {
                                 copy.policy().map(FailoverJson::readPolicy).orElse(FailoverPolicy.DEFAULT))
                         .or(() -> failover.map(FailoverStatus::policy));
                 history = report.map(PlannerReport::history).orElse(history);
+                operations = report.map(PlannerReport::operations).orElse(operations);
                 shared = Optional.of(new TopologyAssembly(
                                 status,
                                 policy,
                                 answers,
                                 shared.map(TopologyView::standbys).orElse(List.of()))
-                        .assemble(node.cluster(), node.self().node(), failover, history));
+                        .assemble(node.cluster(), node.self().node(), failover, history, operations));
             } catch (RejectedExecutionException closed) {
                 throw ClusterGateway.notServing();
             }
@@ -197,8 +204,20 @@ final class TopologySurvey implements AutoCloseable {
                         calls.call(address, FailoverModule.STATUS, query, ClusterCalls.STEP)
                                 .value(),
                         calls.call(address, FailoverModule.HISTORY, query, ClusterCalls.STEP)
-                                .value()));
+                                .value(),
+                        askOperations(address)));
         return planner.await().value();
+    }
+
+    private List<OperationStatus> askOperations(String address) {
+        try {
+            return calls.call(address, OperationOps.LIST, AdminOperation.EMPTY).operations();
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            return List.of(); // A leader of release 0.3 or older runs none.
+        }
     }
 
     @Override

@@ -68,7 +68,7 @@ class TopologyAssemblyTest {
         ClusterStatus status =
                 ClusterStatus.ofCopiedLists(new Census(answers, silent, Optional.empty(), Optional.empty()));
         return new TopologyAssembly(status, Optional.empty(), answers, List.of())
-                .assemble(new ClusterId(new UUID(1, 1)), new NodeId("n1"), Optional.empty(), List.of());
+                .assemble(new ClusterId(new UUID(1, 1)), new NodeId("n1"), Optional.empty(), List.of(), List.of());
     }
 
     @Test

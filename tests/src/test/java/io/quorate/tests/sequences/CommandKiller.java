@@ -12,7 +12,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Runs commands, and once it is armed kills each kind of long command once, after a given line of its progress. A killed command's thread
- * stays blocked until the sequence ends, so that it cleans nothing up, like a process that got SIGKILL. The thread of its sequence owns it.
+ * stays blocked until the sequence ends, so that it cleans nothing up, like a process that got SIGKILL. A split or switchover
+ * that the cluster runs continues. The thread of its sequence owns it.
  */
 final class CommandKiller implements AutoCloseable {
     private static final List<String> LONG_COMMANDS = List.of(

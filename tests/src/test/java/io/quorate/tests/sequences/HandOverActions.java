@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The commands that hand a shard's writes over. Neither may lose a write. */
 final class HandOverActions {
@@ -26,6 +28,8 @@ final class HandOverActions {
                     6,
                     (world, shard) -> StandbyActions.isShipping(world, shard) && shard.primary.serves(Site.META),
                     HandOverActions::switchOver));
+
+    private static final Pattern OPERATION = Pattern.compile("(split|switchover)-[0-9a-f]{12}");
 
     private HandOverActions() {}
 
@@ -47,10 +51,11 @@ final class HandOverActions {
             world.settle();
             world.writers.round();
         }
-        if (world.run(site, "%s --yes", command).ok()) {
+        Reply repeated = world.run(site, "%s --yes", command);
+        if (repeated.ok()) {
             return true;
         }
-        boolean aborted = world.run(site, "%s --abort", command).ok();
+        boolean aborted = world.run(site, "%s --abort", command).ok() && !hasFinishedByItself(world, site, repeated);
         RuleViolation.check(
                 aborted
                         || Waiting.until(Waiting.LIMIT, () -> world.run(site, "%s --yes", command)
@@ -58,6 +63,17 @@ final class HandOverActions {
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "'" + command + "' can be neither finished nor aborted");
         return !aborted;
+    }
+
+    /** An abort finds nothing to undo if the cluster has finished the operation since its command gave up. */
+    private static boolean hasFinishedByItself(World world, Site site, Reply unfinished) {
+        Matcher operation = OPERATION.matcher(unfinished.text());
+        return operation.find()
+                && world.run(site, "operations show %s --json", operation.group())
+                        .json()
+                        .path("state")
+                        .asText()
+                        .equals("done");
     }
 
     private static void switchOver(World world, Shard shard) {

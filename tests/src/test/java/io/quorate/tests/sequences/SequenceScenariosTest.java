@@ -169,6 +169,11 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void aSplitAndASwitchoverOutliveTheirCommands() {
+        check("killed-hand-overs", "init 1 1; create s raft a1; kill-commands 2; split s; standby sa; switchover sa");
+    }
+
+    @Test
     void aKilledRepairLosesNoVoterUnnoticed() {
         check("killed-repair", "init 3 3; create s raft a1,a2; kill-commands 8; wipe a3; repair");
     }

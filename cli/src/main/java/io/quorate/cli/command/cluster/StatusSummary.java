@@ -74,7 +74,8 @@ record StatusSummary(Census census, ClusterStatus status) {
                         Code.ARBITER_PROBLEM,
                         Code.RESTORE_FENCED,
                         Code.REJOIN_UNFINISHED,
-                        Code.HANDOVER_UNFINISHED),
+                        Code.HANDOVER_UNFINISHED,
+                        Code.OPERATION_RUNNING),
                 ""));
         problems.add(some(messages(Code.LOG_RETAINED), ""));
         SetAsideReplica.finding(census.setAside()).ifPresent(problems::add);

@@ -3,11 +3,13 @@ package io.quorate.cli.command.recovery;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.failover.handover.HandOverReport;
 import io.quorate.failover.handover.ShardSplit;
+import io.quorate.failover.operations.SplitOptions;
+import io.quorate.failover.procedure.kinds.SplitKind;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,7 +19,7 @@ import picocli.CommandLine.Option;
         description = {
             "Divides the keys of a Raft or Paxos shard between two new shards, while it serves.",
             "",
-            "The halves get the shard's engine and nodes. Clients of its routes wait briefly, and then use the halves. Repeat the command if it is interrupted."
+            "The halves get the shard's engine and nodes. Clients of its routes wait briefly, and then use the halves. From feature level 10, the cluster finishes it without this command."
         },
         footer = "  quorate shards split users-1 --at m --into users-2,users-3 --yes")
 public final class ShardsSplitCommand extends HandOverCommand {
@@ -47,21 +49,21 @@ public final class ShardsSplitCommand extends HandOverCommand {
         if (!halves.isEmpty() && (halves.size() != 2 || halves.get(0).equals(halves.get(1)))) {
             throw new CommandFailure(ExitCode.USAGE, "--into needs two different names, not " + halves);
         }
-        if (aborts()) {
-            printAbort(withAdmin(admin -> new ShardSplit(admin, shard(), output()::progress).abort()));
-            return;
-        }
         confirm("shard " + shard() + " takes no more writes, and only clients that use a route find its halves;"
                 + " roles on this shard alone do not cover them");
-        ShardSplit.Request request = new ShardSplit.Request(
+        SplitOptions options = new SplitOptions(
+                shard(),
                 halves,
                 Optional.ofNullable(boundary),
                 Optional.ofNullable(archives).map(ArchiveOptions::forNodes),
-                maxPause());
-        HandOverReport report = withAdmin(admin -> new ShardSplit(admin, shard(), output()::progress).run(request));
-        print(
-                report,
-                "shard " + shard() + " is split into " + report.successors().get(0) + " and "
-                        + report.successors().get(1));
+                maxPauseMillis());
+        withAdmin(admin -> {
+                    Supplier<ShardSplit> split = () -> new ShardSplit(admin, shard(), output()::progress);
+                    InThisProcess own = new InThisProcess(
+                            () -> SplitKind.result(split.get().run(SplitKind.request(options))),
+                            () -> split.get().abort());
+                    return execute(admin, SplitOptions.KIND, options, Optional.empty(), own);
+                })
+                .run();
     }
 }

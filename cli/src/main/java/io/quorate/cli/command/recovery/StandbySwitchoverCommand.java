@@ -1,11 +1,15 @@
 package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.Converters;
-import io.quorate.failover.handover.HandOverReport;
 import io.quorate.failover.handover.StandbySwitchover;
+import io.quorate.failover.operations.SwitchoverOptions;
+import io.quorate.failover.procedure.kinds.SwitchoverKind;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShipTarget;
 import java.util.List;
-import java.util.function.Function;
+import java.util.Optional;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,7 +20,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Swaps the roles of a primary and its standby without loss; in the primary's cluster.",
             "",
-            "Archives, other standbys and the arbiter move to the new primary. Both clusters must accept your credentials. Repeat the command if it is interrupted."
+            "Archives, other standbys and the arbiter move to the new primary. Both clusters must accept your credentials. From feature level 10, the cluster finishes it without this command, if its nodes are operators in the standby's."
         },
         footer = "  quorate standby switchover orders b1:7001 --server a1:7001 --yes")
 final class StandbySwitchoverCommand extends HandOverCommand {
@@ -47,28 +51,41 @@ final class StandbySwitchoverCommand extends HandOverCommand {
 
     @Override
     public void run() {
-        if (aborts()) {
-            printAbort(inBothClusters(StandbySwitchover::abort));
-            return;
-        }
         confirm("shard " + shard() + " takes no more writes here, and its clients must move to the standby");
-        StandbySwitchover.Request request = new StandbySwitchover.Request(
-                slot, returnTo == null ? List.of() : returnTo.addresses(), endSlots, maxPause());
-        HandOverReport report = inBothClusters(switchover -> switchover.run(request));
-        print(
-                report,
-                "shard " + report.successors().get(0) + " at " + String.join(",", nodes.addresses())
-                        + " is the primary, and " + shard() + " here is its standby");
-    }
-
-    /** The primary's cluster is changed first, so it is the inner one, which chooses the exit code. */
-    private <T> T inBothClusters(Function<StandbySwitchover, T> call) {
-        return cluster()
+        // The primary's cluster is changed first, so it is the inner one, which chooses the exit code.
+        cluster()
                 .adminOf(
                         nodes.addresses(),
                         output()::progress,
                         cluster().timeout(),
-                        there -> withAdmin(
-                                here -> call.apply(new StandbySwitchover(here, there, shard(), output()::progress))));
+                        there -> withAdmin(here -> switchOver(here, there)))
+                .run();
+    }
+
+    private Runnable switchOver(ClusterAdmin here, ClusterAdmin there) {
+        Optional<AdminException> obstacle = obstacleIn(there);
+        SwitchoverOptions options = new SwitchoverOptions(
+                shard(),
+                nodes.addresses(),
+                there.cluster(),
+                slot,
+                returnTo == null ? List.of() : returnTo.addresses(),
+                endSlots,
+                maxPauseMillis());
+        Supplier<StandbySwitchover> steps = () -> new StandbySwitchover(here, there, shard(), output()::progress);
+        InThisProcess own = new InThisProcess(
+                () -> SwitchoverKind.result(options, steps.get().run(SwitchoverKind.request(options))),
+                () -> steps.get().abort());
+        return execute(here, SwitchoverOptions.KIND, options, obstacle, own);
+    }
+
+    /** The nodes are not asked to do in the standby's cluster what this caller may not do there. */
+    private static Optional<AdminException> obstacleIn(ClusterAdmin there) {
+        try {
+            SwitchoverKind.checkOperator(there);
+            return Optional.empty();
+        } catch (AdminException e) {
+            return Optional.of(e);
+        }
     }
 }

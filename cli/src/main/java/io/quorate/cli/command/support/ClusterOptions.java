@@ -1,5 +1,6 @@
 package io.quorate.cli.command.support;
 
+import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessToken;
@@ -186,7 +187,7 @@ public final class ClusterOptions {
             try {
                 return call.apply(admin);
             } catch (AdminException e) {
-                throw Failures.ofAdmin(e, admin.mayHaveChanged());
+                throw Failures.ofAdmin(e, OperationFailure.mayHaveChanged(e, admin.mayHaveChanged()));
             }
         }
     }

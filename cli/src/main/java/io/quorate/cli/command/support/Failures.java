@@ -160,6 +160,7 @@ public final class Failures {
                     "UNKNOWN_NODE",
                     "UNKNOWN_REPLICA",
                     "UNKNOWN_LOSS",
+                    "UNKNOWN_OPERATION_ID",
                     "TRUNCATED",
                     "POSITION_GONE",
                     "SHARD_REPLACED" -> ExitCode.NOT_FOUND;

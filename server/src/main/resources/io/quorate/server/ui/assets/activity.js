@@ -1,9 +1,35 @@
-// What the cluster does in the background: rebuilds, shipping to standbys, and automatic failover.
-/** @import {Decision, Hold, Rebuild, Standby, Topology} from "./api.js" */
+// What the cluster does in the background: operations, rebuilds, shipping to standbys, and automatic failover.
+/** @import {Decision, Hold, Operation, Rebuild, Standby, Topology} from "./api.js" */
 import { h } from "./dom.js";
-import { bytes, duration, lagText, number, time } from "./format.js";
+import { bytes, duration, label, lagText, number, time } from "./format.js";
 import { standbyStatus } from "./status.js";
 import { badge, empty, foldedList, rank, section } from "./widgets.js";
+
+/** @param {Topology} topology */
+export function operationsSection({ operations = [] }) {
+  const active = (/** @type {Operation} */ { state }) => Number(state === "running" || state === "aborting");
+  const sorted = [...operations].reverse().sort((a, b) => active(b) - active(a));
+  return section(
+    "operations",
+    "Operations",
+    [],
+    sorted.length > 0
+      ? foldedList("operations", sorted, operationItem)
+      : empty("The cluster has run no split or switchover."),
+  );
+}
+
+/** @param {Operation} operation */
+function operationItem({ id, kind, subject, state, started, progress, problem, result }) {
+  const news = result?.message ?? problem?.message ?? progress.at(-1);
+  return h(
+    "li",
+    { key: id },
+    h("p.row", {}, h("strong.grow", {}, `${label(kind)} of ${subject}`), badge(state)),
+    h("p.muted", {}, h("time", { datetime: started }, time(Date.parse(started))), ` · ${id}`),
+    news && h("p", {}, news),
+  );
+}
 
 /** @param {Topology} topology */
 export function rebuildsSection({ rebuilds }) {

@@ -1,6 +1,6 @@
 // Puts the sections together, and draws the page whenever its state changes.
 /** @import {Topology} from "./api.js" */
-import { plannerSection, rebuildsSection, standbysSection } from "./activity.js";
+import { operationsSection, plannerSection, rebuildsSection, standbysSection } from "./activity.js";
 import { hasToken } from "./api.js";
 import { drawDialogAndNotices } from "./dialog.js";
 import { byId, h, render } from "./dom.js";
@@ -79,7 +79,7 @@ function sections(topology) {
       "div.columns",
       {},
       h("div.stack", {}, rebuildsSection(topology), standbysSection(topology)),
-      plannerSection(topology),
+      h("div.stack", {}, plannerSection(topology), operationsSection(topology)),
     ),
   );
 }

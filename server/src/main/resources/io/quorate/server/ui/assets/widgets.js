@@ -34,6 +34,8 @@ const TONES = {
   down: "bad",
   invalidated: "bad",
   running: "info",
+  aborting: "warn",
+  aborted: "info",
   creating: "info",
   removing: "info",
   maintenance: "info",

@@ -560,6 +560,14 @@ public final class ClusterCalls implements AutoCloseable {
         return System.nanoTime() + patience.toNanos();
     }
 
+    public Duration timeout() {
+        return patience;
+    }
+
+    public boolean followsProgress() {
+        return followsProgress;
+    }
+
     /** From now on, the timeout counts from a workflow's last progress instead of from its start. */
     public void followProgress() {
         followsProgress = true;

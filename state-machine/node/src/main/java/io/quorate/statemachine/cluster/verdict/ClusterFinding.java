@@ -73,6 +73,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         RESTORE_FENCED(Severity.WARNING, "Remove it if the other side serves; otherwise promote it."),
         HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),
         REJOIN_UNFINISHED(Severity.WARNING, "Repeat 'quorate standby rejoin'."),
+        OPERATION_RUNNING(Severity.WARNING, "If it lasts, run 'quorate operations list'."),
         SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
         SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
         SLOT_INVALIDATED(Severity.NOTICE, "Drop the slot, and start its reader from a copy of the state."),

@@ -246,12 +246,21 @@ final class ClusterJudge {
                         default -> Code.STANDBY_STOPPED;
                     };
             String shard = lapse.shard().value();
+            if (code == Code.HANDOVER_UNFINISHED && serving.get(name) == node && runsOperationOn(node, shard)) {
+                continue;
+            }
             List<NextAction> actions = lapse.actions().isEmpty() ? DefaultActions.of(code, "", shard) : lapse.actions();
             findings.add(new ClusterFinding(code, "", shard, "shard " + shard + ": " + lapse.text(), actions));
         }
         if (serving.get(name) == node) {
             node.findings().stream().map(ClusterFinding::from).forEach(findings::add);
         }
+    }
+
+    private static boolean runsOperationOn(NodeStatus node, String shard) {
+        return node.findings().stream()
+                .anyMatch(finding -> finding.code().equals(Code.OPERATION_RUNNING.toString())
+                        && finding.shard().equals(shard));
     }
 
     private Stream<Peer> namedPeers() {

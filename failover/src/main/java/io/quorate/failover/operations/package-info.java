@@ -1,0 +1,6 @@
+/**
+ * Starts, follows and aborts the long operations that a cluster runs by itself.
+ *
+ * <p>API: stable.
+ */
+package io.quorate.failover.operations;

@@ -1,0 +1,149 @@
+package io.quorate.failover.procedure;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.procedure.OperationStatus.Failure;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.OperationStatus.State;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * An operation as the metadata keeps it, under {@code operation/ID}.
+ *
+ * @param sequence its place among the cluster's operations
+ * @param locks what no other operation may work on until this one ends, such as {@code shard orders}
+ * @param claim how many runners have taken it; only the last may record anything
+ */
+public record Intent(
+        int version, long sequence, Submission request, List<String> locks, long claim, OperationStatus status) {
+    static final int VERSION = 1;
+    static final int MAX_LINES = 50;
+
+    private record Header(int version) {}
+
+    public Intent {
+        locks = List.copyOf(locks);
+    }
+
+    /** Creates one that no runner has taken yet. */
+    public static Intent of(long sequence, Submission request, String subject, List<String> locks, long nowMillis) {
+        OperationStatus status = new OperationStatus(
+                request.id(),
+                request.kind(),
+                subject,
+                request.abort() ? State.ABORTING : State.RUNNING,
+                Optional.empty(),
+                nowMillis,
+                nowMillis,
+                List.of(),
+                0,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+        return new Intent(VERSION, sequence, request, locks, 0, status);
+    }
+
+    static Intent read(JsonNode json) {
+        int version = AdminJson.read(json, Header.class).version();
+        if (version != VERSION) {
+            throw new AdminException(
+                    "UNSUPPORTED",
+                    "an operation in the metadata has version " + version + ", but this node knows only version "
+                            + VERSION + "; upgrade it");
+        }
+        return AdminJson.read(json, Intent.class);
+    }
+
+    ObjectNode write() {
+        return AdminJson.write(this);
+    }
+
+    public String id() {
+        return request.id();
+    }
+
+    public boolean isAborting() {
+        return status.state() == State.ABORTING;
+    }
+
+    /** Returns it with a request to abort. That changes nothing unless it is running. */
+    public Intent aborting(long nowMillis) {
+        return status.state() == State.RUNNING
+                ? in(State.ABORTING, Optional.empty(), Optional.empty(), Optional.empty(), nowMillis)
+                : this;
+    }
+
+    Intent continuingAfter(Failure abortRefusal, long nowMillis) {
+        return in(State.RUNNING, Optional.empty(), Optional.of(abortRefusal), Optional.empty(), nowMillis);
+    }
+
+    Intent delayedBy(Optional<Failure> problem, long nowMillis) {
+        return problem.equals(status.problem())
+                ? this
+                : in(status.state(), problem, status.abortRefusal(), Optional.empty(), nowMillis);
+    }
+
+    Intent failed(Failure problem, long nowMillis) {
+        return in(State.FAILED, Optional.of(problem), status.abortRefusal(), Optional.empty(), nowMillis);
+    }
+
+    Intent ended(State state, Result result, long nowMillis) {
+        return in(state, Optional.empty(), status.abortRefusal(), Optional.of(result), nowMillis);
+    }
+
+    Intent claimedBy(String node, long nowMillis) {
+        List<String> lines = claim == 0 ? List.of() : List.of("node " + node + " continues the operation");
+        return new Intent(version, sequence, request, locks, claim + 1, noted(Optional.of(node), lines, nowMillis));
+    }
+
+    Intent noting(List<String> lines, long nowMillis) {
+        return lines.isEmpty() ? this : with(noted(status.node(), lines, nowMillis));
+    }
+
+    private OperationStatus noted(Optional<String> node, List<String> lines, long nowMillis) {
+        List<String> all = new ArrayList<>(status.progress());
+        all.addAll(lines);
+        return new OperationStatus(
+                status.id(),
+                status.kind(),
+                status.subject(),
+                status.state(),
+                node,
+                status.startedMillis(),
+                nowMillis,
+                all.subList(Math.max(0, all.size() - MAX_LINES), all.size()),
+                status.progressCount() + lines.size(),
+                status.problem(),
+                status.abortRefusal(),
+                status.result());
+    }
+
+    private Intent in(
+            State state,
+            Optional<Failure> problem,
+            Optional<Failure> abortRefusal,
+            Optional<Result> result,
+            long nowMillis) {
+        return with(new OperationStatus(
+                status.id(),
+                status.kind(),
+                status.subject(),
+                state,
+                status.node(),
+                status.startedMillis(),
+                nowMillis,
+                status.progress(),
+                status.progressCount(),
+                problem,
+                abortRefusal,
+                result));
+    }
+
+    private Intent with(OperationStatus next) {
+        return new Intent(version, sequence, request, locks, claim, next);
+    }
+}

@@ -1,0 +1,63 @@
+package io.quorate.failover.procedure;
+
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.topology.ClusterId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The connections of one procedure. They carry the node's certificate. One thread owns them. */
+final class NodeConnections implements ProcedureKind.Connections, AutoCloseable {
+    private final ModuleContext node;
+    private final Duration timeout;
+    private final Consumer<ClusterCalls> setup;
+    private final Consumer<String> progress;
+    private final List<ClusterAdmin> opened = new ArrayList<>();
+    private Optional<ClusterAdmin> own = Optional.empty();
+
+    NodeConnections(ModuleContext node, Duration timeout, Consumer<ClusterCalls> setup, Consumer<String> progress) {
+        this.node = node;
+        this.timeout = timeout;
+        this.setup = setup;
+        this.progress = progress;
+    }
+
+    @Override
+    public ClusterAdmin here() {
+        if (own.isEmpty()) {
+            own = Optional.of(to(List.of(node.address()), Optional.of(node.cluster())));
+            ClusterCalls calls = NodeModules.calls(own.get());
+            calls.sendAs(node.self());
+            calls.addContacts(node.shards().addresses().addresses());
+        }
+        return own.get();
+    }
+
+    @Override
+    public ClusterAdmin to(List<String> addresses, Optional<ClusterId> cluster) {
+        ClusterAdmin admin = new ClusterAdmin(addresses, node.settings().tls(), timeout, progress);
+        opened.add(admin);
+        cluster.ifPresent(admin::bindTo);
+        setup.accept(NodeModules.calls(admin));
+        return admin;
+    }
+
+    @Override
+    public void progress(String line) {
+        progress.accept(line);
+    }
+
+    boolean mayHaveChanged() {
+        return opened.stream().anyMatch(ClusterAdmin::mayHaveChanged);
+    }
+
+    @Override
+    public void close() {
+        opened.forEach(ClusterAdmin::close);
+    }
+}

@@ -1,0 +1,37 @@
+package io.quorate.failover.procedure;
+
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import java.util.List;
+
+/** The admin calls about long operations. All go to the leader of the metadata shard. */
+@SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
+public final class OperationOps {
+    /** The error for an id that the cluster does not know, or has forgotten. */
+    public static final String UNKNOWN = "UNKNOWN_OPERATION_ID";
+
+    /** Stores an intent, or answers with the running operation that it repeats or aborts. */
+    public static final AdminOperation<Submission, OperationStatus> SUBMIT =
+            AdminOperation.change("operations.submit", Submission.class, OperationStatus.class);
+
+    /** As {@link #SUBMIT}, but fails with {@link ProcedureKind#NEEDS_CALLER} instead of storing a new intent. */
+    public static final AdminOperation<Submission, OperationStatus> JOIN =
+            AdminOperation.change("operations.join", Submission.class, OperationStatus.class);
+
+    /** Asks for an abort, and answers before that has happened. */
+    public static final AdminOperation<Id, OperationStatus> ABORT =
+            AdminOperation.change("operations.abort", Id.class, OperationStatus.class);
+
+    public static final AdminOperation<Id, OperationStatus> SHOW =
+            AdminOperation.read("operations.show", Id.class, OperationStatus.class, Access.STATUS);
+
+    public static final AdminOperation<Empty, Operations> LIST =
+            AdminOperation.read("operations.list", Empty.class, Operations.class, Access.STATUS);
+
+    public record Id(String id) {}
+
+    public record Operations(List<OperationStatus> operations) {}
+
+    private OperationOps() {}
+}

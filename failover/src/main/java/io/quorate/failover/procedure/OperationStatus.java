@@ -1,0 +1,80 @@
+package io.quorate.failover.procedure;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.quorate.topology.ShardId;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/**
+ * A long operation that the cluster runs, or has run. API: stable.
+ *
+ * @param kind {@code split} or {@code switchover}; later releases add kinds
+ * @param subject what it works on, such as the name of a shard
+ * @param node the node that ran it last
+ * @param progress the newest lines of progress, oldest first
+ * @param progressCount how many lines there were in all
+ * @param problem why it failed or, while it runs, what has delayed it for longer than its timeout
+ * @param abortRefusal why the last request to abort it was refused
+ * @param result present if it is done or aborted
+ */
+public record OperationStatus(
+        String id,
+        String kind,
+        String subject,
+        State state,
+        Optional<String> node,
+        long startedMillis,
+        long updatedMillis,
+        List<String> progress,
+        long progressCount,
+        Optional<Failure> problem,
+        Optional<Failure> abortRefusal,
+        Optional<Result> result) {
+
+    /** How far an operation is. */
+    public enum State {
+        RUNNING,
+        ABORTING,
+        DONE,
+        ABORTED,
+        /** It has stopped, and what it did before stays done. Start it again to finish it. */
+        FAILED;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    /**
+     * An error of an operation.
+     *
+     * @param error its name, as in an {@code AdminException}
+     * @param changed whether the operation may have changed something before
+     */
+    public record Failure(String error, String message, boolean changed) {}
+
+    /**
+     * What an operation has done.
+     *
+     * @param shards the shards that take the writes now
+     * @param pauseMillis for how long writes paused, if one node saw the whole pause
+     * @param notes what is left for the operator to do
+     */
+    public record Result(String message, List<ShardId> shards, Optional<Long> pauseMillis, List<String> notes) {
+        public Result {
+            shards = List.copyOf(shards);
+            notes = List.copyOf(notes);
+        }
+    }
+
+    public OperationStatus {
+        progress = List.copyOf(progress);
+    }
+
+    public boolean hasEnded() {
+        return state != State.RUNNING && state != State.ABORTING;
+    }
+}

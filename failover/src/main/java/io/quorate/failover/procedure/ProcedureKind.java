@@ -1,0 +1,46 @@
+package io.quorate.failover.procedure;
+
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One kind of operation. The runner finds the kinds by {@code ServiceLoader}, because they use the packages that start it.
+ *
+ * @param <A> the arguments, which are stored in the metadata and so must hold no secret
+ */
+public interface ProcedureKind<A extends Record> {
+    /** The error of an operation that needs the caller's credentials or network. */
+    String NEEDS_CALLER = "NEEDS_CALLER";
+
+    /** The node's connections, which the runner closes. */
+    interface Connections {
+        ClusterAdmin here();
+
+        /** Connects to another cluster with the node's own certificate. */
+        ClusterAdmin to(List<String> addresses, Optional<ClusterId> cluster);
+
+        void progress(String line);
+    }
+
+    String name();
+
+    Class<A> arguments();
+
+    String subject(A arguments);
+
+    /** Returns what the operation excludes others from. */
+    List<String> locks(A arguments);
+
+    /** Returns whether a caller who asks for {@code wanted} may follow the running operation on the same subject instead. */
+    boolean isRepetition(A running, A wanted);
+
+    /** @throws AdminException {@link #NEEDS_CALLER} if this node cannot run the operation */
+    default void checkRunnable(A arguments, Connections connections) {}
+
+    /** @param begun false if the intent only asks for an abort of what another caller has left unfinished */
+    Procedure<Result> open(A arguments, boolean begun, Connections connections);
+}

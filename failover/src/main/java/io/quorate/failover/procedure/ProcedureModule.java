@@ -1,0 +1,155 @@
+package io.quorate.failover.procedure;
+
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.log.VersionSupport;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.ServiceLoader;
+
+/** Serves {@link OperationOps}, and runs the stored operations while its node leads the metadata. Thread-safe. */
+public final class ProcedureModule implements NodeModule {
+    private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
+
+    private record Serving(ModuleContext node, StoredIntents intents) {}
+
+    private volatile Optional<Serving> serving = Optional.empty();
+
+    /** By the operation's id. Guarded by this. */
+    private final Map<String, ProcedureWorker> workers = new HashMap<>();
+
+    @Override
+    public void start(ModuleContext node) {
+        StoredIntents intents = new StoredIntents(node);
+        Serving now = new Serving(node, intents);
+        serving = Optional.of(now);
+        node.serve(OperationOps.SUBMIT, request -> submit(now, request, kind(request.kind()), true));
+        node.serve(OperationOps.JOIN, request -> submit(now, request, kind(request.kind()), false));
+        node.serve(OperationOps.ABORT, request -> abort(intents, request.id()));
+        node.serve(OperationOps.SHOW, request -> intents.get(request.id()).status());
+        node.serve(
+                OperationOps.LIST,
+                request -> new OperationOps.Operations(
+                        intents.all().stream().map(Intent::status).toList()));
+        node.addFindingsToStatus(() -> intents.runningHere().stream()
+                .map(intent -> finding(intent.status()))
+                .toList());
+    }
+
+    private static ProcedureKind<?> kind(String name) {
+        for (ProcedureKind<?> kind : ServiceLoader.load(ProcedureKind.class, ProcedureKind.class.getClassLoader())) {
+            if (kind.name().equals(name)) {
+                return kind;
+            }
+        }
+        throw new AdminException("UNSUPPORTED", "this node cannot run an operation of the kind '" + name + "'");
+    }
+
+    private <A extends Record> OperationStatus submit(
+            Serving now, Submission request, ProcedureKind<A> kind, boolean mayStart) {
+        A arguments = AdminJson.read(request.arguments(), kind.arguments());
+        Optional<Intent> running = IntentRules.match(now.intents().all(), request, kind);
+        if (running.isEmpty()) {
+            checkRunnable(now.node(), kind, arguments, mayStart);
+        }
+        Intent intent =
+                running.orElseGet(() -> now.intents().add((stored, sequence) -> IntentRules.match(stored, request, kind)
+                        .orElseGet(() -> Intent.of(
+                                sequence,
+                                request,
+                                kind.subject(arguments),
+                                kind.locks(arguments),
+                                System.currentTimeMillis()))));
+        tick();
+        return request.abort() && !intent.request().abort() ? abort(now.intents(), intent.id()) : intent.status();
+    }
+
+    private static <A extends Record> void checkRunnable(
+            ModuleContext node, ProcedureKind<A> kind, A arguments, boolean mayStart) {
+        int level = node.requireLedMetadata().featureLevel();
+        if (level < VersionSupport.OWNERSHIP) {
+            throw new AdminException(
+                    "FEATURE_LEVEL",
+                    "the cluster runs operations from feature level " + VersionSupport.OWNERSHIP + ", and is at "
+                            + level + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
+        }
+        if (!mayStart) {
+            throw new AdminException(
+                    ProcedureKind.NEEDS_CALLER, "no " + kind.name() + " of " + kind.subject(arguments) + " is running");
+        }
+        try (NodeConnections connections = new NodeConnections(node, CHECK_TIMEOUT, calls -> {}, line -> {})) {
+            kind.checkRunnable(arguments, connections);
+        }
+    }
+
+    private OperationStatus abort(StoredIntents intents, String id) {
+        Intent before = intents.get(id);
+        if (before.status().state() != OperationStatus.State.RUNNING) {
+            return before.status();
+        }
+        OperationStatus status = intents.update(id, it -> it.aborting(System.currentTimeMillis()))
+                .status();
+        synchronized (this) {
+            Optional.ofNullable(workers.get(id)).ifPresent(ProcedureWorker::wake);
+        }
+        return status;
+    }
+
+    private static ClusterFinding finding(OperationStatus status) {
+        String message = "the " + status.kind() + " of " + status.subject() + " is "
+                + (status.state() == OperationStatus.State.ABORTING ? "being undone" : "running") + " as operation "
+                + status.id()
+                + status.problem()
+                        .map(problem -> ", and is delayed (" + problem.error() + ")")
+                        .orElse("");
+        return new ClusterFinding(
+                ClusterFinding.Code.OPERATION_RUNNING,
+                "",
+                status.subject(),
+                message,
+                List.of(NextAction.WAIT, NextAction.INSPECT, NextAction.run("operations", "abort", status.id())));
+    }
+
+    /** Starts and stops workers. It calls no other node, and reads this node's metadata only after that has changed. */
+    public void tick() {
+        serving.ifPresent(now -> adopt(now, now.intents().runningHere()));
+    }
+
+    private synchronized void adopt(Serving now, List<Intent> running) {
+        if (serving.isEmpty()) {
+            return;
+        }
+        workers.values().removeIf(worker -> {
+            boolean gone = !worker.isAlive() || worker.isDeposed();
+            if (gone) {
+                worker.stop();
+            }
+            return gone;
+        });
+        for (Intent intent : running) {
+            workers.computeIfAbsent(intent.id(), id -> {
+                ProcedureWorker worker = new ProcedureWorker(
+                        now.node(),
+                        now.intents(),
+                        id,
+                        () -> kind(intent.request().kind()));
+                worker.start();
+                return worker;
+            });
+        }
+    }
+
+    @Override
+    public synchronized void stop() {
+        serving = Optional.empty();
+        workers.values().forEach(ProcedureWorker::stop);
+        workers.clear();
+    }
+}

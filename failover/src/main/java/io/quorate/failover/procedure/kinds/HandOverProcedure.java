@@ -1,0 +1,72 @@
+package io.quorate.failover.procedure.kinds;
+
+import io.quorate.failover.handover.HandOverReport;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.Procedure;
+import io.quorate.failover.procedure.Step;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
+import io.quorate.statemachine.cluster.protocol.HandOverPlan;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+
+/** A split or a switchover with the result that the runner stores. */
+final class HandOverProcedure implements Procedure<Result> {
+    private final Procedure<HandOverReport> steps;
+    private final Function<HandOverReport, Result> result;
+    private final BooleanSupplier complete;
+    private boolean checked;
+
+    /** @param complete whether this operation has made its last change. An abort would then find nothing to undo, and succeed */
+    HandOverProcedure(
+            Procedure<HandOverReport> steps, Function<HandOverReport, Result> result, BooleanSupplier complete) {
+        this.steps = steps;
+        this.result = result;
+        this.complete = complete;
+    }
+
+    static Optional<HandOverPlan> finishedPlan(ClusterAdmin admin, ShardId shard) {
+        return NodeModules.calls(admin)
+                .onMetadata(HandOverOps.PLAN, new LogOps.Of(shard))
+                .plan()
+                .filter(HandOverPlan::isDone);
+    }
+
+    @Override
+    public Step<Result> next(long nowNanos) {
+        return convert(steps.next(nowNanos));
+    }
+
+    @Override
+    public Step<Result> nextOfAbort(long nowNanos) {
+        if (checked) {
+            return convert(steps.nextOfAbort(nowNanos));
+        }
+        if (complete.getAsBoolean()) {
+            throw new AdminException("REFUSED", "the writes have been handed over, and that cannot be undone");
+        }
+        checked = true;
+        return new Step.Wait<>("", 0);
+    }
+
+    private Step<Result> convert(Step<HandOverReport> step) {
+        if (step instanceof Step.Act<HandOverReport> act) {
+            return new Step.Act<>(act.progress(), act.change());
+        }
+        if (step instanceof Step.Wait<HandOverReport> wait) {
+            return new Step.Wait<>(wait.progress(), wait.nanos());
+        }
+        if (step instanceof Step.Done<HandOverReport> done) {
+            return new Step.Done<>(result.apply(done.result()));
+        }
+        if (step instanceof Step.Undone<HandOverReport> undone) {
+            return new Step.Undone<>(undone.message());
+        }
+        throw new AssertionError("unhandled: " + step);
+    }
+}

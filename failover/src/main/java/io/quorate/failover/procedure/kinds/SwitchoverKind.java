@@ -1,0 +1,103 @@
+package io.quorate.failover.procedure.kinds;
+
+import io.quorate.failover.handover.HandOverReport;
+import io.quorate.failover.handover.StandbySwitchover;
+import io.quorate.failover.operations.SwitchoverOptions;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.Procedure;
+import io.quorate.failover.procedure.ProcedureKind;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+
+/** Runs a {@link StandbySwitchover}, if the standby's cluster accepts the node as an operator. */
+public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
+    public static StandbySwitchover.Request request(SwitchoverOptions options) {
+        return new StandbySwitchover.Request(
+                options.slot(),
+                options.returnAddresses(),
+                options.endSlots(),
+                Duration.ofMillis(options.maxPauseMillis()));
+    }
+
+    public static Result result(SwitchoverOptions options, HandOverReport report) {
+        return new Result(
+                "shard " + report.successors().get(0) + " at " + String.join(",", options.standby())
+                        + " is the primary, and " + report.shard() + " here is its standby",
+                report.successors(),
+                report.pauseMillis(),
+                report.notes());
+    }
+
+    /** Makes one read that only an operator of the whole cluster may make, and throws its failure. */
+    public static void checkOperator(ClusterAdmin cluster) {
+        ClusterCalls calls = NodeModules.calls(cluster);
+        calls.call(calls.locateLeader(ShardId.METADATA, List.of()).address(), BackupOps.MARKS, AdminOperation.EMPTY);
+    }
+
+    @Override
+    public String name() {
+        return SwitchoverOptions.KIND;
+    }
+
+    @Override
+    public Class<SwitchoverOptions> arguments() {
+        return SwitchoverOptions.class;
+    }
+
+    @Override
+    public String subject(SwitchoverOptions options) {
+        return options.shard().value();
+    }
+
+    @Override
+    public List<String> locks(SwitchoverOptions options) {
+        return List.of("shard " + options.shard());
+    }
+
+    @Override
+    public boolean isRepetition(SwitchoverOptions running, SwitchoverOptions wanted) {
+        boolean sameCluster =
+                running.standbyCluster().isPresent() && wanted.standbyCluster().isPresent()
+                        ? running.standbyCluster().equals(wanted.standbyCluster())
+                        : Set.copyOf(running.standby()).equals(Set.copyOf(wanted.standby()));
+        return sameCluster && running.slot().equals(wanted.slot());
+    }
+
+    @Override
+    public void checkRunnable(SwitchoverOptions options, Connections connections) {
+        try {
+            checkOperator(connections.to(options.standby(), options.standbyCluster()));
+        } catch (AdminException e) {
+            throw new AdminException(
+                    NEEDS_CALLER,
+                    "the metadata leader cannot act as an operator in the standby's cluster (" + e.getMessage()
+                            + "); run 'quorate standby switchover' without --detach, which then uses your credentials",
+                    e);
+        }
+    }
+
+    @Override
+    public Procedure<Result> open(SwitchoverOptions options, boolean begun, Connections connections) {
+        ClusterAdmin here = connections.here();
+        ClusterAdmin there = connections.to(options.standby(), options.standbyCluster());
+        return new HandOverProcedure(
+                new StandbySwitchover(here, there, options.shard(), connections::progress).procedure(request(options)),
+                report -> result(options, report),
+                // A primary may still have the finished plan of an earlier switchover.
+                () -> begun
+                        && HandOverProcedure.finishedPlan(here, options.shard()).isPresent()
+                        && NodeModules.calls(here)
+                                .onLeader(HandOverOps.STATE, new LogOps.Of(options.shard()))
+                                .standby());
+    }
+}

@@ -1,0 +1,123 @@
+package io.quorate.failover.procedure;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.operations.SplitOptions;
+import io.quorate.failover.operations.SwitchoverOptions;
+import io.quorate.failover.procedure.OperationStatus.Failure;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.OperationStatus.State;
+import io.quorate.failover.procedure.kinds.SplitKind;
+import io.quorate.failover.procedure.kinds.SwitchoverKind;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Which operations may run together, how many are kept, and their stored form. */
+class IntentRulesTest {
+    private static final SplitKind SPLIT = new SplitKind();
+    private static final ShardId S = new ShardId("s");
+    private static final SplitOptions AT_M =
+            new SplitOptions(S, List.of(S, new ShardId("b")), Optional.of("m"), Optional.of("/archives"), 10_000);
+    private static final Failure FAILURE = new Failure("REFUSED", "too late", false);
+
+    private static final String VERSION_1 = """
+            {"version":1,"sequence":7,"request":{"id":"split-1","kind":"split","arguments":{"shard":"s","halves":["s","b"],\
+            "boundary":"m","archives":"/archives","maxPauseMillis":10000},"abort":false,"timeoutMillis":30000,"followsProgress":true},\
+            "locks":["shard s"],"claim":1,"status":{"id":"split-1","kind":"split","subject":"s","state":"done","node":"n1",\
+            "startedMillis":1,"updatedMillis":5,"progress":["copying"],"progressCount":1,\
+            "abortRefusal":{"error":"REFUSED","message":"too late","changed":false},\
+            "result":{"message":"split","shards":["s"],"pauseMillis":80,"notes":["remove it"]}}}""";
+
+    private static Submission request(String kind, Record options, boolean abort) {
+        return Submission.of(kind, options, abort, Duration.ofSeconds(30), true);
+    }
+
+    private static Intent running(SplitOptions options) {
+        return Intent.of(1, request("split", options, false), SPLIT.subject(options), SPLIT.locks(options), 0);
+    }
+
+    private static Optional<Intent> split(List<Intent> stored, SplitOptions options, boolean abort) {
+        return IntentRules.match(stored, request("split", options, abort), SPLIT);
+    }
+
+    @Test
+    void aRepetitionOrAnAbortFindsTheRunningOperation() {
+        Intent first = running(AT_M);
+
+        assertThat(split(List.of(first), SplitOptions.of(S), false)).contains(first);
+        assertThat(split(List.of(running(SplitOptions.of(S)).failed(FAILURE, 1), first), SplitOptions.of(S), true))
+                .contains(first);
+        assertThat(split(List.of(first), SplitOptions.of(new ShardId("other")), false))
+                .isEmpty();
+    }
+
+    @Test
+    void aCallThatIsSentAgainStartsNothingEvenAfterTheEnd() {
+        Intent ended = running(AT_M).failed(FAILURE, 1);
+
+        assertThat(IntentRules.match(List.of(ended), ended.request(), SPLIT)).contains(ended);
+        assertThat(split(List.of(ended), AT_M, false)).isEmpty();
+    }
+
+    @Test
+    void aConflictNamesTheOperationThatIsInTheWay() {
+        Intent first = running(SplitOptions.of(S));
+        List<Intent> stored = List.of(first);
+        Submission switchover = request("switchover", SwitchoverOptions.of(S, List.of("b1:7001")), false);
+
+        assertThatThrownBy(() -> split(stored, AT_M, false)).hasMessageContainingAll(first.id(), "other options");
+        assertThatThrownBy(() -> split(stored, SplitOptions.of(new ShardId("s-b")), false))
+                .hasMessageContainingAll(first.id(), "shard s-b");
+        assertThatThrownBy(() -> IntentRules.match(stored, switchover, new SwitchoverKind()))
+                .hasMessageContaining(first.id());
+        assertThatThrownBy(() -> split(List.of(first.aborting(1)), SplitOptions.of(S), false))
+                .hasMessageContaining("being undone");
+        assertThatThrownBy(() -> split(Collections.nCopies(64, first), SplitOptions.of(new ShardId("t")), false))
+                .hasMessageContaining("the limit is 64");
+    }
+
+    @Test
+    void theHistoryAndTheProgressAreBounded() {
+        List<Intent> stored = new ArrayList<>(List.of(running(AT_M)));
+        IntStream.rangeClosed(1, 52).forEach(end -> stored.add(running(AT_M).failed(FAILURE, end)));
+        assertThat(IntentRules.expired(stored)).containsExactlyInAnyOrder(stored.get(1), stored.get(2));
+
+        OperationStatus status = running(AT_M)
+                .noting(IntStream.range(0, 60).mapToObj(String::valueOf).toList(), 1)
+                .status();
+        assertThat(status.progress()).hasSize(50).startsWith("10");
+        assertThat(status.progressCount()).isEqualTo(60);
+    }
+
+    @Test
+    void version1IsWrittenAndReadAsPinnedAndALaterOneIsRefused() throws IOException {
+        Intent intent = Intent.of(
+                        7,
+                        new Submission("split-1", "split", AdminJson.asReceived(AT_M), false, 30_000, true),
+                        "s",
+                        List.of("shard s"),
+                        1)
+                .claimedBy("n1", 2)
+                .noting(List.of("copying"), 3)
+                .continuingAfter(FAILURE, 4)
+                .ended(State.DONE, new Result("split", List.of(S), Optional.of(80L), List.of("remove it")), 5);
+        ObjectNode stored = (ObjectNode) new ObjectMapper().readTree(VERSION_1);
+
+        assertThat(intent.write()).hasToString(VERSION_1);
+        assertThat(Intent.read(stored)).isEqualTo(intent);
+        assertThat(AdminJson.read(intent.request().arguments(), SplitOptions.class))
+                .isEqualTo(AT_M);
+        assertThatThrownBy(() -> Intent.read(stored.put("version", 2))).hasMessageContaining("has version 2");
+    }
+}

@@ -1,0 +1,96 @@
+package io.quorate.server.api;
+
+import io.quorate.failover.operations.OperationsAdmin;
+import io.quorate.failover.operations.SplitOptions;
+import io.quorate.failover.operations.SwitchoverOptions;
+import io.quorate.failover.procedure.OperationStatus;
+import io.quorate.server.http.HttpCall;
+import io.quorate.server.http.HttpProblem;
+import io.quorate.server.http.HttpReply;
+import io.quorate.topology.ShardId;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The routes of long operations. */
+final class OperationApi {
+    record NewSplit(List<String> into, String at, String archive, Long maxPauseMillis, boolean confirm) {
+        SplitOptions of(ShardId shard) {
+            return new SplitOptions(
+                    shard,
+                    into == null ? List.of() : into.stream().map(ShardId::new).toList(),
+                    Optional.ofNullable(at),
+                    Optional.ofNullable(archive),
+                    Objects.requireNonNullElse(
+                            maxPauseMillis, SplitOptions.of(shard).maxPauseMillis()));
+        }
+    }
+
+    record NewSwitchover(
+            List<String> standby,
+            String slot,
+            List<String> returnTo,
+            boolean endSlots,
+            Long maxPauseMillis,
+            boolean confirm) {
+        SwitchoverOptions of(ShardId shard) {
+            SwitchoverOptions usual = SwitchoverOptions.of(shard, Objects.requireNonNullElse(standby, List.of()));
+            return new SwitchoverOptions(
+                    shard,
+                    usual.standby(),
+                    Optional.empty(),
+                    Objects.requireNonNullElse(slot, usual.slot()),
+                    Objects.requireNonNullElse(returnTo, List.of()),
+                    endSlots,
+                    Objects.requireNonNullElse(maxPauseMillis, usual.maxPauseMillis()));
+        }
+    }
+
+    private OperationApi() {}
+
+    static HttpReply list(ClusterGateway cluster, HttpCall call) {
+        List<OperationStatus> all =
+                cluster.read(call, admin -> OperationsAdmin.of(admin).list());
+        return ApiJson.ok(
+                Map.of("operations", all.stream().map(OperationView::of).toList()));
+    }
+
+    static HttpReply get(ClusterGateway cluster, HttpCall call) {
+        return ApiJson.ok(OperationView.of(
+                cluster.read(call, admin -> OperationsAdmin.of(admin).get(id(call)))));
+    }
+
+    static HttpReply abort(ClusterGateway cluster, HttpCall call) {
+        return ApiJson.ok(OperationView.of(
+                cluster.change(call, admin -> OperationsAdmin.of(admin).abort(id(call), line -> {}))));
+    }
+
+    private static String id(HttpCall call) {
+        return call.text("operation").orElseThrow();
+    }
+
+    static HttpReply split(ClusterGateway cluster, HttpCall call) {
+        NewSplit request = ApiJson.read(call, NewSplit.class);
+        ShardId shard = ApiInput.shard(call);
+        SplitOptions options = HttpProblem.validated(() -> request.of(shard));
+        ApiInput.requireConfirmed(
+                request.confirm(),
+                "shard " + shard + " will take no more writes, and only clients that use a route will find its halves");
+        return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startSplit(options)));
+    }
+
+    static HttpReply switchover(ClusterGateway cluster, HttpCall call) {
+        NewSwitchover request = ApiJson.read(call, NewSwitchover.class);
+        ShardId shard = ApiInput.shard(call);
+        SwitchoverOptions options = HttpProblem.validated(() -> request.of(shard));
+        ApiInput.requireConfirmed(
+                request.confirm(),
+                "shard " + shard + " will take no more writes here, and its clients must move to the standby");
+        return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startSwitchover(options)));
+    }
+
+    private static HttpReply accepted(OperationStatus operation) {
+        return ApiJson.reply(202, OperationView.of(operation));
+    }
+}
