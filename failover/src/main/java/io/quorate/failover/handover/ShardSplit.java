@@ -419,6 +419,9 @@ public final class ShardSplit {
                 && plan.read().filter(stored -> !stored.isSplit()).isPresent()) {
             throw source.refusal("is being switched over by another command");
         }
+        if (SplitAbort.mayHaveSuccessor(source, state)) {
+            throw source.refusal("may have been replaced by a standby");
+        }
         return source.resume(state);
     }
 

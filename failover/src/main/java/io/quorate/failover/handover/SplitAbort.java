@@ -61,7 +61,7 @@ final class SplitAbort {
             return all(
                     change(plan::beginAbort),
                     say("undoing the split"),
-                    ifUnsealed(source::resume),
+                    ifUnsealed(this::resume),
                     read(() -> each(
                             source.slots().stream()
                                     .map(SlotInfo::name)
@@ -75,10 +75,42 @@ final class SplitAbort {
                             () -> halves.stream().noneMatch(ShardLeader::exists),
                             gone -> gone,
                             gone -> NOTHING),
-                    ifUnsealed(source::resume), // The split that this aborts may have demoted the shard meanwhile.
-                    forget,
-                    undone("the split is undone, and shard " + source.id + " takes writes"));
+                    // The split that this aborts may have demoted the shard meanwhile.
+                    ifUnsealed(last -> {
+                        boolean stays = mayHaveSuccessor(source, last);
+                        return all(
+                                stays ? NOTHING : source.resume(last),
+                                forget,
+                                undone("the split is undone, and shard " + source.id
+                                        + (stays ? " stays a standby" : " takes writes")));
+                    }));
         });
+    }
+
+    private Work resume(LogState state) {
+        return mayHaveSuccessor(source, state) ? NOTHING : source.resume(state);
+    }
+
+    /**
+     * Returns whether the shard may be a standby because another shard took its place, so that a split must not promote it. A shard that a
+     * split has demoted has the split's slots, or else it is still in its own timeline and has no standby.
+     */
+    static boolean mayHaveSuccessor(ShardLeader source, LogState state) {
+        if (!state.standby()) {
+            return false;
+        }
+        List<SlotInfo> slots = source.slots();
+        if (slots.stream().map(SlotInfo::name).anyMatch(ShipTarget.SPLIT_SLOTS::contains)) {
+            return false;
+        }
+        LogHistory history = state.timelines();
+        return state.replaced()
+                || slots.stream().map(SlotInfo::target).anyMatch(SwitchoverPlanning::isStandbyTarget)
+                || history.life() == 0
+                || !history.lives()
+                        .get(history.life() - 1)
+                        .group()
+                        .equals(source.describe().descriptor().orElseThrow().groupId());
     }
 
     private Work removeHalves() {

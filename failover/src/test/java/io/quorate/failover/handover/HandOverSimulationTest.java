@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.failover.handover.HandOverSimulation.Fault;
 import io.quorate.failover.handover.HandOverSimulation.Scenario;
+import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
+import io.quorate.topology.ShardId;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
@@ -87,6 +89,28 @@ class HandOverSimulationTest {
         atEveryCall(PLAIN, Fault.OVERTAKEN, run -> outcomes.addAll(run.outcomes));
         atEveryCall(ABORTED, Fault.OVERTAKEN, run -> outcomes.addAll(run.outcomes));
         assertThat(outcomes).contains("Done", "Undone", "CHANGED", "FAILED", "REFUSED");
+    }
+
+    /** A split that stalls before it stores its plan can store it after a switchover. */
+    @Test
+    void theAbortOfASplitDoesNotPromoteAShardThatFollowsItsSuccessor() {
+        HandOverSimulation split = new HandOverSimulation(0, Scenario.SPLIT);
+        split.runWithFault(0, Fault.NONE);
+        HandOverSimulation switchover = new HandOverSimulation(0, Scenario.SWITCHOVER);
+        switchover.runWithFault(0, Fault.NONE);
+        ModelCluster home = switchover.world.home;
+        ShardId orders = HandOverSimulation.ORDERS;
+        home.plans.put(orders, split.world.home.plans.get(orders).at(Stage.PREPARING));
+        ClusterPort port = new ModelPort(switchover.world, home, new ModelPort.Network() {
+            @Override
+            public <R> R send(ModelPort.Call<R> call) {
+                return call.effect().get();
+            }
+        });
+
+        assertThat(new ShardSplit(port, orders, line -> {}).abort()).endsWith("stays a standby");
+        assertThat(home.get(orders).isWritable()).isFalse();
+        assertThat(home.plans).isEmpty();
     }
 
     @Test
