@@ -1,5 +1,6 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.Work.NOTHING;
 import static io.quorate.failover.handover.Work.all;
 import static io.quorate.failover.handover.Work.change;
 import static io.quorate.failover.handover.Work.read;
@@ -67,7 +68,15 @@ final class SwitchoverPlanning {
         slots.stream().filter(slot -> !slot.equals(chosen)).forEach(slot -> move(slot, standby, request.endSlots())
                 .ifPresent(moved::add));
         Optional<HandOverPlan.Arbiter> arbiter = arbiterToMove(standby, state);
+        // An unfinished plan is the last record of an arbiter that it has released.
+        boolean forgetsArbiter = arbiter.isEmpty()
+                && plan.isAt(Stage.COMMITTED)
+                && plan.get().arbiter().isPresent();
+        if (forgetsArbiter) {
+            notes.add(StandbySwitchover.ARBITER_STAYS_BEHIND);
+        }
         return all(
+                forgetsArbiter ? say(StandbySwitchover.ARBITER_STAYS_BEHIND) : NOTHING,
                 say("waiting until the standby has caught up"),
                 primary.catchUp(standbys.stream().map(SlotInfo::name).toList()),
                 read(() -> {
