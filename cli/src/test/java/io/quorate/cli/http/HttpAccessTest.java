@@ -72,6 +72,7 @@ class HttpAccessTest {
             operator POST /api/v1/operations/{operation}/abort
             operator POST /api/v1/shards/{shard}/split
             operator POST /api/v1/shards/{shard}/switchover
+            reader GET /api/v1/backups/schedule
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.http.ApiCaller.Exchange;
 import io.quorate.cli.process.FreePorts;
+import io.quorate.failover.backup.BackupSchedule;
+import io.quorate.failover.backup.BackupScheduleAdmin;
+import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.api.ClusterApi;
 import io.quorate.statemachine.app.Application;
@@ -67,6 +70,7 @@ class HttpApiTest {
     private static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
 
     private static ClusterAdmin admin;
+    private static String backupPlace;
     private static ApiCaller api;
 
     /** The key-value application, which applies the value "held" only once the test releases it. */
@@ -106,10 +110,12 @@ class HttpApiTest {
             SERVERS.add(QuorateServer.builder(node)
                     .http(http)
                     .failover()
+                    .backups(BackupSettings.directories(List.of(directory.resolve("backups"))))
                     .drainTimeout(Duration.ofMillis(1))
                     .start());
             NODES.add(new ApiCaller(client, "http://" + http, DOCUMENT, Map.of()));
         }
+        backupPlace = directory.resolve("backups").toString();
         api = NODES.get(3);
         api.get("replication/topology").expect(503, "NOT_SERVING");
         admin = ClusterAdmin.of(ADDRESSES.toArray(String[]::new));
@@ -369,6 +375,19 @@ class HttpApiTest {
         api.put("shards/meta/keys/cluster", "").expect(409, "rejected");
         api.delete("shards/meta?confirm=true").expect(409, "rejected");
         api.post("replication/demote", "{'shard':'meta','confirm':true}").expect(409, "rejected");
+    }
+
+    @Test
+    void theBackupScheduleIsShownWhileItExists() {
+        BackupScheduleAdmin schedules = BackupScheduleAdmin.of(admin);
+        schedules.set(new BackupSchedule(backupPlace, Duration.ofHours(1), 3));
+        try {
+            api.get("backups/schedule").expect(200, "\"everyMillis\":3600000,\"keep\":3");
+        } finally {
+            schedules.remove();
+        }
+        assertThat(api.get("backups/schedule").expect(200).json().has("schedule"))
+                .isFalse();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
 import io.quorate.server.http.HttpCall;
@@ -118,6 +119,7 @@ public final class ClusterApi implements NodeModule {
                         Set.of(ApiInput.TIMEOUT),
                         ShardApi::changeSlot),
                 admin("DELETE", SLOT, LogOps.CHANGE_SLOT, ShardApi::dropSlot, ApiInput.CONFIRM),
+                status("backups/schedule", ScheduleOps.GET, BackupApi::schedule, ApiInput.TIMEOUT),
                 status("losses", LossOps.LIST, LossApi::list, ApiInput.TIMEOUT),
                 admin("DELETE", "losses/{loss}", LossOps.CLEAR, LossApi::acknowledge, ApiInput.CONFIRM),
                 status("planner", FailoverModule.STATUS, PlannerApi::status, ApiInput.TIMEOUT),
