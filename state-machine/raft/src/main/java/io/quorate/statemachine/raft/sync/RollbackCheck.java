@@ -46,16 +46,22 @@ public record RollbackCheck(LogGuard guard, long floor, LongUnaryOperator termAt
                 continue;
             }
             boolean onlyElections = LongStream.rangeClosed(index, last).allMatch(this::beginsTerm);
-            if (index > floor) {
-                return !onlyElections;
-            }
-            if (onlyElections && index > kept) {
+            if (index > floor && !onlyElections) {
                 return true;
+            }
+            if (onlyElections && !holdsWriteAfter(last) && (index > floor || index > kept)) {
+                return index > kept;
             }
             guard.forkedAt(index);
             throw new SyncFailedException("this replica has applied another entry at index " + index, null);
         }
         return true;
+    }
+
+    /** The forked leader may have acknowledged a write without telling this replica that it is committed. */
+    private boolean holdsWriteAfter(long index) {
+        return !LongStream.iterate(index + 1, next -> termAt.applyAsLong(next) >= 0, next -> next + 1)
+                .allMatch(this::beginsTerm);
     }
 
     /** A leader's first entry only repeats the configuration. */

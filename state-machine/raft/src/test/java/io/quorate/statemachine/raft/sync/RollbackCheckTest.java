@@ -13,8 +13,11 @@ import org.junit.jupiter.api.Test;
 
 /** The replica is in term 4. Unless a test says otherwise, it has applied up to index 5, and has only entries of term 2. */
 class RollbackCheckTest {
-    /** Index 4 begins term 2 and index 5 term 3; index 6 is a write. */
-    private static final LongUnaryOperator ELECTIONS = index -> Math.max(1, Math.min(3, index - 2));
+    /** Index 4 begins term 2, and the last index, 5, begins term 3. */
+    private static final LongUnaryOperator ELECTIONS = index -> index > 5 ? -1 : Math.max(1, index - 2);
+
+    private static final LongUnaryOperator ELECTIONS_AND_A_WRITE =
+            index -> index == 6 ? 3 : ELECTIONS.applyAsLong(index);
 
     private final List<Long> forks = new ArrayList<>();
     private RollbackCheck check = check(5, index -> 2, -1);
@@ -50,12 +53,22 @@ class RollbackCheckTest {
 
     @Test
     void aWriteAfterThoseElectionsIsNeverGivenUp() {
-        check = check(3, ELECTIONS, 6);
+        check = check(3, ELECTIONS_AND_A_WRITE, 6);
         assertThat(append(4, 4, 4)).as("Ratis goes on refusing it").isTrue();
 
-        check = check(6, ELECTIONS, -1);
+        check = check(6, ELECTIONS_AND_A_WRITE, -1);
         assertThatThrownBy(() -> append(4, 4, 4)).isInstanceOf(SyncFailedException.class);
         assertThat(forks).containsExactly(4L);
+    }
+
+    @Test
+    void norIsAWriteThatIsNotKnownToBeCommitted() {
+        check = check(3, ELECTIONS_AND_A_WRITE, 5);
+        assertThatThrownBy(() -> append(4, 4, 4)).isInstanceOf(SyncFailedException.class);
+
+        check = check(5, ELECTIONS_AND_A_WRITE, -1);
+        assertThatThrownBy(() -> append(4, 4, 4)).isInstanceOf(SyncFailedException.class);
+        assertThat(forks).containsExactly(4L, 4L);
     }
 
     @Test
