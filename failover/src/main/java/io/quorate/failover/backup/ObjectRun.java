@@ -6,6 +6,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.ship.CompressedBytes;
 import io.quorate.wal.ship.Compression;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -65,7 +66,7 @@ record ObjectRun(String path, int objects, long sizeBytes) {
 
         private void flush() throws IOException {
             Bytes plain = items.view();
-            Optional<Bytes> packed = Compression.LZ4.shrink(plain);
+            Optional<Bytes> packed = CompressedBytes.compress(Compression.LZ4, plain);
             Bytes object = new Encoder(packed.orElse(plain).length() + 10)
                     .u8(VERSION)
                     .u8((packed.isPresent() ? Compression.LZ4 : Compression.NONE).ordinal())
@@ -116,7 +117,7 @@ record ObjectRun(String path, int objects, long sizeBytes) {
             Decoder in = new Decoder("the object", Decoder.verified("the object", object)).version(VERSION);
             int compression = in.u8();
             int length = in.i32();
-            return new Decoder("the object's content", Compression.open(compression, in.rest(), length));
+            return new Decoder("the object's content", CompressedBytes.decompress(compression, in.rest(), length));
         }
 
         private ArchiveDamagedException damaged(String why) {

@@ -63,7 +63,7 @@ public enum Compression {
     abstract byte[] unpack(byte[] packed, int length);
 
     /** The smaller form; empty where there is none worth the work of undoing it. */
-    public Optional<Bytes> shrink(Bytes bytes) {
+    Optional<Bytes> shrink(Bytes bytes) {
         if (this == NONE || bytes.length() < FLOOR_BYTES) {
             return Optional.empty();
         }
@@ -80,7 +80,7 @@ public enum Compression {
      * @param length of the result
      * @throws CorruptFormatException if that cannot be
      */
-    public static Bytes open(int code, Bytes body, int length) {
+    static Bytes open(int code, Bytes body, int length) {
         if (code < 0 || code >= values().length) {
             throw new CorruptFormatException("unknown compression " + code + "; written by a newer version?");
         }
