@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.failover.procedure.Step;
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.rejoin.RejoinListener;
 import io.quorate.failover.rejoin.RejoinPlan;
 import io.quorate.failover.rejoin.StandbyRejoin;
@@ -118,9 +118,9 @@ class StandbyRejoinTest {
     }
 
     /** Waits until a new instance would change something. */
-    private static Step.Act<RejoinPlan.Saved> nextAct(StandbyRejoin rejoin) {
-        return (Step.Act<RejoinPlan.Saved>)
-                await().atMost(MovableNodes.TIMEOUT).until(() -> rejoin.next(0), step -> !(step instanceof Step.Wait));
+    private static NextStep.Act<RejoinPlan.Saved> nextAct(StandbyRejoin rejoin) {
+        return (NextStep.Act<RejoinPlan.Saved>) await().atMost(MovableNodes.TIMEOUT)
+                .until(() -> rejoin.next(0), step -> !(step instanceof NextStep.Wait));
     }
 
     private static void assertFollows(String shard) {
@@ -171,8 +171,8 @@ class StandbyRejoinTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos"})
     void aNewInstanceContinuesAfterEachStepAndLateStepsDoNoHarm(String shard) {
-        assertThat(procedure(shard, () -> {}).nextOfAbort(0)).isInstanceOf(Step.Undone.class);
-        List<Step.Act<RejoinPlan.Saved>> taken = new ArrayList<>();
+        assertThat(procedure(shard, () -> {}).nextOfAbort(0)).isInstanceOf(NextStep.Undone.class);
+        List<NextStep.Act<RejoinPlan.Saved>> taken = new ArrayList<>();
         StandbyRejoin rejoin;
         do {
             rejoin = procedure(
@@ -182,7 +182,7 @@ class StandbyRejoinTest {
             taken.get(taken.size() - 1).change().run();
             StandbyRejoin stopped = rejoin;
             assertThatThrownBy(() -> stopped.nextOfAbort(0)).hasMessageContaining("cannot be undone");
-        } while (!(rejoin.next(0) instanceof Step.Done));
+        } while (!(rejoin.next(0) instanceof NextStep.Done));
         assertFollows(shard);
 
         taken.subList(1, taken.size()).forEach(late -> late.change().run());

@@ -1,7 +1,7 @@
 package io.quorate.failover.handover;
 
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.Procedure;
-import io.quorate.failover.procedure.Step;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
@@ -25,16 +25,16 @@ final class Script implements Procedure<HandOverReport> {
     }
 
     @Override
-    public Step<HandOverReport> next(long nowNanos) {
+    public NextStep<HandOverReport> next(long nowNanos) {
         return next(forward, nowNanos);
     }
 
     @Override
-    public Step<HandOverReport> nextOfAbort(long nowNanos) {
+    public NextStep<HandOverReport> nextOfAbort(long nowNanos) {
         return next(abort, nowNanos);
     }
 
-    private Step<HandOverReport> next(Work whole, long now) {
+    private NextStep<HandOverReport> next(Work whole, long now) {
         if (running != whole || remaining.isEmpty()) {
             running = whole;
             remaining.clear();
@@ -43,7 +43,7 @@ final class Script implements Procedure<HandOverReport> {
         hasRead = false;
         while (true) {
             try {
-                Optional<Step<HandOverReport>> step = advance(now);
+                Optional<NextStep<HandOverReport>> step = advance(now);
                 if (step.isPresent()) {
                     return step.get();
                 }
@@ -54,11 +54,11 @@ final class Script implements Procedure<HandOverReport> {
     }
 
     /** Returns the first work if it is a step, and otherwise replaces it with what it stands for. */
-    private Optional<Step<HandOverReport>> advance(long now) {
+    private Optional<NextStep<HandOverReport>> advance(long now) {
         Work work = remaining.pop();
         if (work instanceof Work.Change change) {
             remaining.push(change);
-            return Optional.of(new Step.Act<>(change.progress(), () -> make(change)));
+            return Optional.of(new NextStep.Act<>(change.progress(), () -> make(change)));
         } else if (work instanceof Work.Yield given) {
             if (given.isOutcome()) {
                 remaining.push(given);
@@ -67,7 +67,7 @@ final class Script implements Procedure<HandOverReport> {
         } else if (work instanceof Work.Timed timed) {
             if (hasRead) {
                 remaining.push(timed);
-                return Optional.of(new Step.Wait<>("", 0));
+                return Optional.of(new NextStep.Wait<>("", 0));
             }
             remaining.push(timed.decision().apply(now));
         } else if (work instanceof Work.Read read) {

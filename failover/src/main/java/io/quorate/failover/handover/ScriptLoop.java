@@ -1,6 +1,6 @@
 package io.quorate.failover.handover;
 
-import io.quorate.failover.procedure.Step;
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
@@ -12,21 +12,21 @@ final class ScriptLoop {
     private ScriptLoop() {}
 
     static HandOverReport run(Supplier<Work> work, Consumer<String> progress) {
-        return ((Step.Done<HandOverReport>) lastStep(work, progress)).result();
+        return ((NextStep.Done<HandOverReport>) lastStep(work, progress)).result();
     }
 
     static String abort(Supplier<Work> work, Consumer<String> progress) {
-        return ((Step.Undone<HandOverReport>) lastStep(work, progress)).message();
+        return ((NextStep.Undone<HandOverReport>) lastStep(work, progress)).message();
     }
 
-    private static Step<HandOverReport> lastStep(Supplier<Work> work, Consumer<String> progress) {
+    private static NextStep<HandOverReport> lastStep(Supplier<Work> work, Consumer<String> progress) {
         Script script = new Script(work, work);
         while (true) {
-            Step<HandOverReport> step = script.next(System.nanoTime());
-            if (step instanceof Step.Act<HandOverReport> act) {
+            NextStep<HandOverReport> step = script.next(System.nanoTime());
+            if (step instanceof NextStep.Act<HandOverReport> act) {
                 report(act.progress(), progress);
                 act.change().run();
-            } else if (step instanceof Step.Wait<HandOverReport> wait) {
+            } else if (step instanceof NextStep.Wait<HandOverReport> wait) {
                 report(wait.progress(), progress);
                 try {
                     Attempts.rest(Duration.ofNanos(wait.nanos()), "the next step");

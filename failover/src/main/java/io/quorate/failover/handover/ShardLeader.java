@@ -157,7 +157,29 @@ final class ShardLeader {
     }
 
     Work demote() {
-        return change(() -> call(LogOps.DEMOTE, new LogOps.Demote(id, Optional.empty(), Optional.empty())));
+        return change(this::demoteDespiteInterrupts);
+    }
+
+    /** An abort interrupts the runner. If that ended this call, the demotion could arrive after the abort had found nothing to undo. */
+    private void demoteDespiteInterrupts() {
+        boolean interrupted = false;
+        try {
+            while (true) {
+                try {
+                    call(LogOps.DEMOTE, new LogOps.Demote(id, Optional.empty(), Optional.empty()));
+                    return;
+                } catch (AdminException e) {
+                    if (!Thread.interrupted()) {
+                        throw e;
+                    }
+                    interrupted = true;
+                }
+            }
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
     }
 
     /** Lets a demoted shard take writes again, unless its log has changed since this state was read. */

@@ -32,6 +32,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -66,6 +68,7 @@ public final class StandbySwitchover {
     private final Consumer<String> progress;
     private final List<String> notes = new ArrayList<>();
     private Optional<Long> pauseMillis = Optional.empty();
+    private OptionalLong mark = OptionalLong.empty();
 
     /** Takes the primary's cluster, and then the standby's. */
     public StandbySwitchover(ClusterAdmin here, ClusterAdmin there, ShardId shard, Consumer<String> progress) {
@@ -95,6 +98,25 @@ public final class StandbySwitchover {
         return new Script(() -> forward(request), this::backward);
     }
 
+    /**
+     * As {@link #procedure(Request)}, for an operation that is attempted again without an operator. Its plans have ids that begin with
+     * its mark, so it does not begin a second switchover after its first was committed.
+     */
+    public Procedure<HandOverReport> procedure(Request request, long mark) {
+        this.mark = OptionalLong.of(mark);
+        return procedure(request);
+    }
+
+    private UUID newPlanId() {
+        UUID random = here.newId();
+        return new UUID(mark.orElse(random.getMostSignificantBits()), random.getLeastSignificantBits());
+    }
+
+    private boolean hasCommittedOwnPlan() {
+        return (plan.isAt(Stage.COMMITTED) || plan.isAt(Stage.DONE))
+                && mark.equals(OptionalLong.of(plan.get().id().getMostSignificantBits()));
+    }
+
     private Work forward(Request request) {
         plan.load();
         notes.clear();
@@ -115,8 +137,15 @@ public final class StandbySwitchover {
             if (!begins && plan.find().isEmpty()) {
                 throw isStandby();
             }
+            if (begins && hasCommittedOwnPlan()) {
+                throw primary.refusal(
+                        "was promoted again after this switchover had been committed; repeat the command to"
+                                + " begin another, or end it with --abort");
+            }
             return all(
-                    begins ? new SwitchoverPlanning(here, there, primary, notes).begin(request, plan) : NOTHING,
+                    begins
+                            ? new SwitchoverPlanning(here, there, primary, notes).begin(request, plan, this::newPlanId)
+                            : NOTHING,
                     read(() -> switchOver(before, request.maxPause())));
         }));
     }

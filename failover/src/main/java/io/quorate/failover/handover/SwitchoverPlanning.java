@@ -25,6 +25,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
 
 /** Decides whether a switchover may begin, and which slots and arbiter move to the standby. */
 final class SwitchoverPlanning {
@@ -42,7 +44,7 @@ final class SwitchoverPlanning {
     }
 
     /** Checks the request, waits for the standbys to catch up, and stores the plan. */
-    Work begin(StandbySwitchover.Request request, StoredPlan plan) {
+    Work begin(StandbySwitchover.Request request, StoredPlan plan, Supplier<UUID> newId) {
         LogState state = primary.checkedState();
         List<SlotInfo> slots = primary.slots();
         List<SlotInfo> standbys = slots.stream()
@@ -82,7 +84,7 @@ final class SwitchoverPlanning {
                 read(() -> {
                     HandOverPlan first = new HandOverPlan(
                             primary.id,
-                            here.newId(),
+                            newId.get(),
                             Stage.PREPARING,
                             List.of(standby.identity()),
                             Optional.empty(),

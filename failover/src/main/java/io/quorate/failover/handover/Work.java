@@ -1,6 +1,6 @@
 package io.quorate.failover.handover;
 
-import io.quorate.failover.procedure.Step;
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.statemachine.service.AdminException;
 import java.util.Collection;
 import java.util.List;
@@ -29,9 +29,9 @@ sealed interface Work {
     record Timed(LongFunction<Work> decision) implements Work {}
 
     /** Hands a wait or the outcome to the runner. */
-    record Yield(Step<HandOverReport> step) implements Work {
+    record Yield(NextStep<HandOverReport> step) implements Work {
         boolean isOutcome() {
-            return !(step instanceof Step.Wait);
+            return !(step instanceof NextStep.Wait);
         }
     }
 
@@ -86,19 +86,19 @@ sealed interface Work {
     }
 
     static Work waiting(String progress) {
-        return new Yield(new Step.Wait<>(progress, 0));
+        return new Yield(new NextStep.Wait<>(progress, 0));
     }
 
     static Work pause(long nanos) {
-        return new Yield(new Step.Wait<>("", nanos));
+        return new Yield(new NextStep.Wait<>("", nanos));
     }
 
     static Work done(HandOverReport report) {
-        return new Yield(new Step.Done<>(report));
+        return new Yield(new NextStep.Done<>(report));
     }
 
     static Work undone(String message) {
-        return new Yield(new Step.Undone<>(message));
+        return new Yield(new NextStep.Undone<>(message));
     }
 
     static Work all(Work... parts) {

@@ -7,8 +7,8 @@ package io.quorate.failover.procedure;
  */
 public interface Procedure<R> {
     /** Reads the cluster and decides what to do next, without changing anything. The time is that of a monotonic clock. */
-    Step<R> next(long nowNanos);
+    NextStep<R> next(long nowNanos);
 
     /** Like {@link #next}, but undoes the operation. It is refused after the operation's point of no return. */
-    Step<R> nextOfAbort(long nowNanos);
+    NextStep<R> nextOfAbort(long nowNanos);
 }

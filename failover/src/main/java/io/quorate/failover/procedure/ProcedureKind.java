@@ -41,6 +41,6 @@ public interface ProcedureKind<A extends Record> {
     /** @throws AdminException {@link #NEEDS_CALLER} if this node cannot run the operation */
     default void checkRunnable(A arguments, Connections connections) {}
 
-    /** @param begun false if the intent only asks for an abort of what another caller has left unfinished */
-    Procedure<Result> open(A arguments, boolean begun, Connections connections);
+    /** @param request is an abort if the intent only undoes what another caller has left unfinished */
+    Procedure<Result> open(A arguments, Submission request, Connections connections);
 }

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
@@ -30,6 +31,9 @@ public final class ProcedureRunner implements AutoCloseable {
 
     /** For this long the runner goes on without the metadata, so that it can end a pause of writes. */
     private static final long UNCONFIRMED_NANOS = 60 * SECOND;
+
+    /** A command gives up on these. A runner must not, because a silent cluster may return to a shard that takes no writes. */
+    private static final Set<String> ALSO_PASSING = Set.of("INTERRUPTED", "NO_NODE");
 
     /** The stored intent. Both methods fail with an {@link AdminException}. */
     public interface Store {
@@ -140,8 +144,8 @@ public final class ProcedureRunner implements AutoCloseable {
         }
     }
 
-    private long take(Step<Result> step) {
-        if (step instanceof Step.Act<Result> act) {
+    private long take(NextStep<Result> step) {
+        if (step instanceof NextStep.Act<Result> act) {
             add(act.progress());
             confirm();
             if (over || store.peek().isAborting() != aborting) {
@@ -152,14 +156,14 @@ public final class ProcedureRunner implements AutoCloseable {
             failures = 0;
             return 0;
         }
-        if (step instanceof Step.Wait<Result> wait) {
+        if (step instanceof NextStep.Wait<Result> wait) {
             note(wait.progress());
             return wait.nanos();
         }
-        if (step instanceof Step.Done<Result> done) {
+        if (step instanceof NextStep.Done<Result> done) {
             return end(State.DONE, done.result());
         }
-        if (step instanceof Step.Undone<Result> undone) {
+        if (step instanceof NextStep.Undone<Result> undone) {
             return end(State.ABORTED, new Result(undone.message(), List.of(), Optional.empty(), List.of()));
         }
         throw new AssertionError("unhandled: " + step);
@@ -173,7 +177,7 @@ public final class ProcedureRunner implements AutoCloseable {
     private long fail(AdminException e) {
         close();
         failures++;
-        boolean passes = Attempts.mayPass(e) || e.error().equals("INTERRUPTED");
+        boolean passes = Attempts.mayPass(e) || ALSO_PASSING.contains(e.error());
         if (passes && time.nanos() - progressNanos < timeoutNanos && quietRetries++ < QUIET_RETRIES) {
             return RETRIES.pause(failures - 1);
         }

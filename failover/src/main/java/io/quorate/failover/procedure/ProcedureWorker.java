@@ -167,7 +167,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
 
     private static <A extends Record> Procedure<Result> open(
             ProcedureKind<A> kind, Submission request, NodeConnections connections) {
-        return kind.open(AdminJson.read(request.arguments(), kind.arguments()), !request.abort(), connections);
+        return kind.open(AdminJson.read(request.arguments(), kind.arguments()), request, connections);
     }
 
     @Override

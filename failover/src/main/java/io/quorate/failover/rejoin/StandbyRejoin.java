@@ -1,7 +1,7 @@
 package io.quorate.failover.rejoin;
 
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.Procedure;
-import io.quorate.failover.procedure.Step;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters.Vacancy;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -63,18 +63,18 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
     /** Takes all steps in the calling thread. The admin's timeout limits each wait. */
     public RejoinPlan.Saved run() {
         while (true) {
-            Step<RejoinPlan.Saved> step = next(System.nanoTime());
-            if (step instanceof Step.Done<RejoinPlan.Saved> done) {
+            NextStep<RejoinPlan.Saved> step = next(System.nanoTime());
+            if (step instanceof NextStep.Done<RejoinPlan.Saved> done) {
                 return done.result();
-            } else if (step instanceof Step.Act<RejoinPlan.Saved> act) {
+            } else if (step instanceof NextStep.Act<RejoinPlan.Saved> act) {
                 if (!act.progress().isEmpty()) {
                     listener.progress(act.progress());
                 }
                 act.change().run();
-            } else if (step instanceof Step.Wait<RejoinPlan.Saved> wait) {
+            } else if (step instanceof NextStep.Wait<RejoinPlan.Saved> wait) {
                 listener.progress(wait.progress());
                 awaitChangeOf(wait);
-            } else if (step instanceof Step.Undone<RejoinPlan.Saved> undone) {
+            } else if (step instanceof NextStep.Undone<RejoinPlan.Saved> undone) {
                 throw new IllegalStateException("undone without an abort: " + undone.message());
             } else {
                 throw new AssertionError("unhandled: " + step);
@@ -82,7 +82,7 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
         }
     }
 
-    private void awaitChangeOf(Step.Wait<RejoinPlan.Saved> wait) {
+    private void awaitChangeOf(NextStep.Wait<RejoinPlan.Saved> wait) {
         String what = "the rejoin of shard " + shard;
         if (Attempts.settled(calls.deadline(), what, () -> next(System.nanoTime()), step -> !step.equals(wait))
                 .equals(wait)) {
@@ -94,9 +94,9 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
     }
 
     @Override
-    public Step<RejoinPlan.Saved> next(long nowNanos) {
+    public NextStep<RejoinPlan.Saved> next(long nowNanos) {
         if (finished) {
-            return new Step.Done<>(known.orElseThrow().saved());
+            return new NextStep.Done<>(known.orElseThrow().saved());
         }
         if (plan().isEmpty()) {
             FormerPrimary former = new FormerPrimary(admin, shard, dropFiles, listener);
@@ -105,30 +105,30 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
                         RejoinException.Reason.REFUSED,
                         "shard " + shard + " was split, so no standby can take its name");
             }
-            return new Step.Act<>("", () -> remove(former));
+            return new NextStep.Act<>("", () -> remove(former));
         }
         RejoinPlan plan = known.orElseThrow();
         Optional<ShardRecord> found = record();
         if (found.isEmpty()) {
-            return new Step.Act<>("", () -> create(plan));
+            return new NextStep.Act<>("", () -> create(plan));
         }
         ShardRecord record = found.get();
         if (record.state() != ShardInfo.State.ACTIVE) {
             return waitFor(record);
         }
         if (!isStandbyOf(plan, record.descriptor())) {
-            return new Step.Act<>("", () -> forget(plan));
+            return new NextStep.Act<>("", () -> forget(plan));
         }
         return configure(plan, record);
     }
 
     @Override
-    public Step<RejoinPlan.Saved> nextOfAbort(long nowNanos) {
+    public NextStep<RejoinPlan.Saved> nextOfAbort(long nowNanos) {
         if (plan().isPresent()) {
             throw new AdminException(
                     "REFUSED", "the rejoin has removed shard " + shard + ", and cannot be undone; repeat it to finish");
         }
-        return new Step.Undone<>("shard " + shard + " is unchanged");
+        return new NextStep.Undone<>("shard " + shard + " is unchanged");
     }
 
     private Optional<RejoinPlan> plan() {
@@ -176,14 +176,14 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
         known = Optional.of(stored.orElse(plan));
     }
 
-    private Step<RejoinPlan.Saved> waitFor(ShardRecord record) {
+    private NextStep<RejoinPlan.Saved> waitFor(ShardRecord record) {
         String nodes = record.descriptor().peers().stream()
                 .map(peer -> peer.id().node())
                 .filter(node -> !record.done().contains(node))
                 .map(NodeId::value)
                 .collect(Collectors.joining(", "));
         String verb = record.state() == ShardInfo.State.CREATING ? "open" : "delete";
-        return new Step.Wait<>(
+        return new NextStep.Wait<>(
                 "waiting for " + (nodes.isEmpty() ? "the members" : nodes) + " to " + verb + " shard " + shard,
                 POLL_NANOS);
     }
@@ -229,14 +229,14 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
                         + " its entries are in " + plan.saved().file());
     }
 
-    private Step<RejoinPlan.Saved> configure(RejoinPlan plan, ShardRecord standby) {
+    private NextStep<RejoinPlan.Saved> configure(RejoinPlan plan, ShardRecord standby) {
         List<Peer> members = standby.descriptor().peers();
         for (NodeRecord observer : remaining(plan, Role.OBSERVER)) {
             if (members.stream().noneMatch(peer -> peer.id().node().equals(observer.node()))) {
-                return new Step.Act<>("", () -> admin.addPeer(shard, observer.address(), Role.OBSERVER));
+                return new NextStep.Act<>("", () -> admin.addPeer(shard, observer.address(), Role.OBSERVER));
             }
         }
-        return new Step.Act<>("", () -> finish(plan, standby.descriptor()));
+        return new NextStep.Act<>("", () -> finish(plan, standby.descriptor()));
     }
 
     /** A witness needs a feature level that a standby gets only with its primary's log, so the metadata keeps its place. */

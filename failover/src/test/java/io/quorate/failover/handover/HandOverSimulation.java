@@ -3,8 +3,8 @@ package io.quorate.failover.handover;
 import io.quorate.failover.handover.ModelPort.Call;
 import io.quorate.failover.handover.ModelShard.Slot;
 import io.quorate.failover.handover.SafetyRules.Rule;
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.Procedure;
-import io.quorate.failover.procedure.Step;
 import io.quorate.statemachine.cluster.metadata.ShardInfo.State;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
@@ -346,14 +346,14 @@ final class HandOverSimulation {
             }
             try {
                 acting = false;
-                Step<HandOverReport> step =
+                NextStep<HandOverReport> step =
                         aborting ? procedure.nextOfAbort(world.nowNanos) : procedure.next(world.nowNanos);
-                if (step instanceof Step.Act<HandOverReport> act) {
+                if (step instanceof NextStep.Act<HandOverReport> act) {
                     acting = true;
                     noteProgress(act.progress());
                     act.change().run();
                     stepAfter(0);
-                } else if (step instanceof Step.Wait<HandOverReport> wait) {
+                } else if (step instanceof NextStep.Wait<HandOverReport> wait) {
                     after(wait.nanos() == 0 ? -1 : (int) (wait.nanos() / ModelWorld.TICK_NANOS), this::step);
                 } else {
                     log(step);

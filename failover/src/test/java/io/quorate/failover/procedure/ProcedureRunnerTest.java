@@ -88,11 +88,11 @@ class ProcedureRunnerTest {
             return now / 1_000_000;
         }
 
-        private Step<Result> set(int next) {
+        private NextStep<Result> set(int next) {
             if (error.isPresent()) {
                 throw new AdminException(error.get(), "planned");
             }
-            return new Step.Act<>("to " + next, () -> {
+            return new NextStep.Act<>("to " + next, () -> {
                 count = next;
                 changed = true;
             });
@@ -102,16 +102,16 @@ class ProcedureRunnerTest {
         public Procedure<Result> open(Intent opened, Consumer<String> progress) {
             return new Procedure<>() {
                 @Override
-                public Step<Result> next(long nowNanos) {
-                    return count == 3 ? new Step.Done<>(COUNTED) : set(count + 1);
+                public NextStep<Result> next(long nowNanos) {
+                    return count == 3 ? new NextStep.Done<>(COUNTED) : set(count + 1);
                 }
 
                 @Override
-                public Step<Result> nextOfAbort(long nowNanos) {
+                public NextStep<Result> nextOfAbort(long nowNanos) {
                     if (count >= 2) {
                         throw new AdminException("REFUSED", "too late");
                     }
-                    return count == 0 ? new Step.Undone<>("undone") : set(0);
+                    return count == 0 ? new NextStep.Undone<>("undone") : set(0);
                 }
             };
         }
@@ -129,6 +129,16 @@ class ProcedureRunnerTest {
 
     private ProcedureRunner at(int count) {
         return world.runUntil(world.runner("n1"), () -> world.count == count);
+    }
+
+    @Test
+    void anOperationOutlastsAClusterOfWhichNoNodeAnswers() {
+        ProcedureRunner runner = at(2);
+        world.error = Optional.of("NO_NODE");
+        world.runUntil(runner, () -> world.intent.status().problem().isPresent());
+        world.error = Optional.empty();
+
+        assertThat(world.finish(runner).result()).contains(COUNTED);
     }
 
     @Test

@@ -1,9 +1,9 @@
 package io.quorate.failover.procedure.kinds;
 
 import io.quorate.failover.handover.HandOverReport;
+import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
-import io.quorate.failover.procedure.Step;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.LogOps;
@@ -38,12 +38,12 @@ final class HandOverProcedure implements Procedure<Result> {
     }
 
     @Override
-    public Step<Result> next(long nowNanos) {
+    public NextStep<Result> next(long nowNanos) {
         return convert(steps.next(nowNanos));
     }
 
     @Override
-    public Step<Result> nextOfAbort(long nowNanos) {
+    public NextStep<Result> nextOfAbort(long nowNanos) {
         if (checked) {
             return convert(steps.nextOfAbort(nowNanos));
         }
@@ -51,21 +51,21 @@ final class HandOverProcedure implements Procedure<Result> {
             throw new AdminException("REFUSED", "the writes have been handed over, and that cannot be undone");
         }
         checked = true;
-        return new Step.Wait<>("", 0);
+        return new NextStep.Wait<>("", 0);
     }
 
-    private Step<Result> convert(Step<HandOverReport> step) {
-        if (step instanceof Step.Act<HandOverReport> act) {
-            return new Step.Act<>(act.progress(), act.change());
+    private NextStep<Result> convert(NextStep<HandOverReport> step) {
+        if (step instanceof NextStep.Act<HandOverReport> act) {
+            return new NextStep.Act<>(act.progress(), act.change());
         }
-        if (step instanceof Step.Wait<HandOverReport> wait) {
-            return new Step.Wait<>(wait.progress(), wait.nanos());
+        if (step instanceof NextStep.Wait<HandOverReport> wait) {
+            return new NextStep.Wait<>(wait.progress(), wait.nanos());
         }
-        if (step instanceof Step.Done<HandOverReport> done) {
-            return new Step.Done<>(result.apply(done.result()));
+        if (step instanceof NextStep.Done<HandOverReport> done) {
+            return new NextStep.Done<>(result.apply(done.result()));
         }
-        if (step instanceof Step.Undone<HandOverReport> undone) {
-            return new Step.Undone<>(undone.message());
+        if (step instanceof NextStep.Undone<HandOverReport> undone) {
+            return new NextStep.Undone<>(undone.message());
         }
         throw new AssertionError("unhandled: " + step);
     }

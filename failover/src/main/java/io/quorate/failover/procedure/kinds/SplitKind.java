@@ -6,6 +6,7 @@ import io.quorate.failover.operations.SplitOptions;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
+import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import java.time.Duration;
 import java.util.List;
@@ -64,11 +65,11 @@ public final class SplitKind implements ProcedureKind<SplitOptions> {
     }
 
     @Override
-    public Procedure<Result> open(SplitOptions options, boolean begun, Connections connections) {
+    public Procedure<Result> open(SplitOptions options, Submission request, Connections connections) {
         return new HandOverProcedure(
                 new ShardSplit(connections.here(), options.shard(), connections::progress).procedure(request(options)),
                 SplitKind::result,
-                () -> begun
+                () -> !request.abort()
                         && HandOverProcedure.finishedPlan(connections.here(), options.shard())
                                 .filter(HandOverPlan::isSplit)
                                 .isPresent());

@@ -6,6 +6,7 @@ import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
+import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
@@ -15,9 +16,11 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 
 /** Runs a {@link StandbySwitchover}, if the standby's cluster accepts the node as an operator. */
 public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
@@ -87,14 +90,17 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
     }
 
     @Override
-    public Procedure<Result> open(SwitchoverOptions options, boolean begun, Connections connections) {
+    public Procedure<Result> open(SwitchoverOptions options, Submission request, Connections connections) {
         ClusterAdmin here = connections.here();
         ClusterAdmin there = connections.to(options.standby(), options.standbyCluster());
+        long mark = UUID.nameUUIDFromBytes(request.id().getBytes(StandardCharsets.UTF_8))
+                .getMostSignificantBits();
         return new HandOverProcedure(
-                new StandbySwitchover(here, there, options.shard(), connections::progress).procedure(request(options)),
+                new StandbySwitchover(here, there, options.shard(), connections::progress)
+                        .procedure(request(options), mark),
                 report -> result(options, report),
                 // A primary may still have the finished plan of an earlier switchover.
-                () -> begun
+                () -> !request.abort()
                         && HandOverProcedure.finishedPlan(here, options.shard()).isPresent()
                         && NodeModules.calls(here)
                                 .onLeader(HandOverOps.STATE, new LogOps.Of(options.shard()))
