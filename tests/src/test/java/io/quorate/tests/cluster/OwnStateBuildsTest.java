@@ -185,7 +185,11 @@ class OwnStateBuildsTest {
         cluster.stop("n3");
         long last = cluster.leader(shard).status().committedIndex();
         eventually().until(() -> {
-            write("x".repeat(8000));
+            // Several segments precede each checkpoint, because the leader keeps the log after the first one that it
+            // offers to n3.
+            for (int i = 0; i < 48; i++) {
+                write("x".repeat(8000));
+            }
             return cluster.runningNodes().stream().allMatch(node -> {
                 replica(node).checkpoint(TIMEOUT).join();
                 return Replicas.firstLoggedIndex(cluster, node, shard) > last + 5;
