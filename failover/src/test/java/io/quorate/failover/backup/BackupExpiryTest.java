@@ -19,14 +19,14 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the place's side of scheduled backups, with states that depend on the backup's number. */
 class BackupExpiryTest {
     private static final ClusterId CLUSTER = ClusterId.parse(new UUID(1, 2).toString());
-    private static ShardDescriptor shard;
+    private ShardDescriptor shard;
 
     private final BackupReport report = new BackupReport(BackupListener.NONE);
     private MemoryPlace memory = new MemoryPlace();
@@ -39,9 +39,10 @@ class BackupExpiryTest {
         PLAIN
     }
 
-    @BeforeAll
-    static void readADescriptor() throws IOException {
-        ArchiveStore fixture = new DirectoryArchiveStore(Path.of("src/test/backups/version-1"));
+    /** The path also holds in the module that plants bugs. */
+    @BeforeEach
+    void readADescriptor() throws IOException {
+        ArchiveStore fixture = new DirectoryArchiveStore(Path.of("../failover/src/test/backups/version-1"));
         shard = BackupManifest.decode(fixture.get("backup-1/manifest"))
                 .shards()
                 .get(1)

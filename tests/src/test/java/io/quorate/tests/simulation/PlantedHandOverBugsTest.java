@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each case plants a bug in the split or the switchover, and expects their simulation to report the rule that it breaks. */
 @Tag("chaos")
 class PlantedHandOverBugsTest {
-    private static final PatchedTestRun SIMULATION =
-            new PatchedTestRun("failover", "io.quorate.failover.handover.HandOverSimulationTest");
+    private static final String PACKAGE = "io.quorate.failover.handover.";
+    private static final PatchedTestRun SIMULATION = new PatchedTestRun("failover", PACKAGE + "HandOverSimulationTest");
 
     private static final String RANDOM = "theRulesHoldUnderRandomFaults";
     private static final String OVERTAKEN = "theRulesHoldIfAnotherCommandAbortsAtAnyCall";
@@ -68,8 +70,20 @@ class PlantedHandOverBugsTest {
                 .contains("HEALTHY_MEANS_HEALTHY", "has lost its arbiter");
     }
 
+    @ParameterizedTest(name = "{3}")
+    @CsvSource(delimiter = '#', textBlock = """
+            ShardLeader # !Thread.interrupted() # true # anInterruptDoesNotLeaveADemotionUnderWay
+            StandbySwitchover # && hasCommittedOwnPlan() # && false # aNewAttemptDoesNotOverrideAnOperatorsPromotion
+            """)
+    void aBugThatOnlyARunnerMeetsIsCaught(String className, String before, String after, String test) throws Exception {
+        Patch bug = Patch.ofMain("failover", PACKAGE + className, before, after);
+
+        assertThat(new PatchedTestRun("failover", PACKAGE + "UnattendedSwitchoverTest").failureOf(test, bug, directory))
+                .contains("Assertion");
+    }
+
     private String failureWith(String test, String className, String before, String after) throws Exception {
-        Patch bug = Patch.ofMain("failover", "io.quorate.failover.handover." + className, before, after);
+        Patch bug = Patch.ofMain("failover", PACKAGE + className, before, after);
         return SIMULATION.failureOf(test, bug, directory);
     }
 }
