@@ -11,7 +11,7 @@
   </parent>
   <artifactId>quorate-state-machine</artifactId>
   <name>Quorate state-machine</name>
-  <description>The embeddable node and its cluster: metadata, administration, standbys and stripes; brings the client, shard and raft modules</description>
+  <description>The embeddable node, with its stripes and subscriptions; brings the client, store, shard, raft and cluster modules</description>
 
   <properties>
     <!-- Tests of real servers mostly wait. -->
@@ -27,8 +27,10 @@
     <!-- The libraries are named here too: Maven takes the nearest version, so their depth decides what a user's project gets. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-store</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-shard</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-cluster</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-client</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
@@ -48,26 +50,6 @@
       <testResource><directory>../client/src/test/resources</directory></testResource>
     </testResources>
     <plugins>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>build-info</id>
-            <phase>compile</phase>
-            <goals><goal>exec</goal></goals>
-            <configuration>
-              <executable>sh</executable>
-              <arguments>
-                <argument>${project.basedir}/src/build/build-info.sh</argument>
-                <argument>${project.basedir}/../..</argument>
-                <argument>${quorate.release}</argument>
-                <argument>${project.build.outputDirectory}/io/quorate/statemachine/cluster/status/build.properties</argument>
-              </arguments>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -80,13 +62,10 @@
             <configuration>
               <compileSourceRoots>
                 <root>${project.basedir}/../client/src/test/java</root>
-                <root>${project.basedir}/../../wal/src/test/java</root>
               </compileSourceRoots>
               <testIncludes>
                 <include>io/quorate/statemachine/client/Patience.java</include>
                 <include>io/quorate/statemachine/client/SharedLog.java</include>
-                <include>io/quorate/wal/log/Fuzz.java</include>
-                <include>io/quorate/wal/log/Logs.java</include>
               </testIncludes>
             </configuration>
           </execution>

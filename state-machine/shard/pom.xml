@@ -11,7 +11,7 @@
   </parent>
   <artifactId>quorate-shard</artifactId>
   <name>Quorate shard</name>
-  <description>A shard's replica on any engine: apply, reads, writes and the state store, RocksDB by default</description>
+  <description>A shard's replica on any engine: its life cycle, reads, writes and comparison with others</description>
 
   <properties>
     <!-- Tests of real servers mostly wait. -->
@@ -21,37 +21,11 @@
   <profiles>
     <!-- What disturbs the machine runs alone. -->
     <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
-    <!-- The oldest and newest supported version of RocksDB and an unsupported one, for RocksDbVersionsTest. -->
-    <profile>
-      <id>integration</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-dependency-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>other-rocksdb</id>
-                <phase>generate-test-resources</phase>
-                <goals><goal>copy</goal></goals>
-                <configuration>
-                  <outputDirectory>${project.build.directory}/other-rocksdb</outputDirectory>
-                  <artifactItems>
-                    <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>7.10.2</version></artifactItem>
-                    <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>8.8.1</version></artifactItem>
-                    <artifactItem><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>11.14.0</version></artifactItem>
-                  </artifactItems>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
   </profiles>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-store</artifactId></dependency>
     <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>

@@ -25,8 +25,10 @@ final class UserProject {
             "gossip",
             "archive-s3",
             "state-machine/client",
+            "state-machine/store",
             "state-machine/shard",
             "state-machine/raft",
+            "state-machine/cluster",
             "state-machine/node",
             "failover",
             "server");

@@ -29,9 +29,10 @@ class PlantedHealthBugsTest {
             String patched, String before, String after, String test, String method, @TempDir Path directory)
             throws IOException, InterruptedException {
         String prefix = "io.quorate.statemachine.";
-        Patch bug = Patch.ofMain("state-machine/node", prefix + patched, before, after);
+        String module = patched.startsWith("cluster.") ? "state-machine/cluster" : "state-machine/node";
+        Patch bug = Patch.ofMain(module, prefix + patched, before, after);
 
-        assertThat(new PatchedTestRun("state-machine/node", prefix + test).failureOf(method, bug, directory))
+        assertThat(new PatchedTestRun(module, prefix + test).failureOf(method, bug, directory))
                 .contains("Assertion");
     }
 }

@@ -77,7 +77,7 @@ class PlantedKeyAndRevisionBugsTest {
     }
 
     private static Patch inShard(String className, String before, String after) {
-        return Patch.ofMain("state-machine/shard", "io.quorate.statemachine.replica." + className, before, after);
+        return Patch.ofMain("state-machine/store", "io.quorate.statemachine.replica." + className, before, after);
     }
 
     @ParameterizedTest

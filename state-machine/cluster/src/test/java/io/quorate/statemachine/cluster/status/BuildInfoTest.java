@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the script that names the commit in each kind of source tree. */
 class BuildInfoTest {
-    private static final String SCRIPT = "state-machine/node/src/build/build-info.sh";
+    private static final String SCRIPT = "state-machine/cluster/src/build/build-info.sh";
 
     @TempDir
     private Path directory;

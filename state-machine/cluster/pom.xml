@@ -1,0 +1,84 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent>
+    <groupId>io.quorate</groupId>
+    <artifactId>quorate</artifactId>
+    <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../../pom.xml</relativePath>
+  </parent>
+  <artifactId>quorate-cluster</artifactId>
+  <name>Quorate cluster</name>
+  <description>What a cluster's nodes say to each other: metadata, administration, status and log shipping</description>
+
+  <properties>
+    <!-- Tests of real servers mostly wait. -->
+    <test.jvms>2</test.jvms>
+  </properties>
+
+  <profiles>
+    <!-- What disturbs the machine runs alone. -->
+    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
+  </profiles>
+
+  <dependencies>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>
+    <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>
+    <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
+    <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>com.google.errorprone</groupId><artifactId>error_prone_annotations</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
+  </dependencies>
+
+  <build>
+    <testResources>
+      <testResource><directory>src/test/resources</directory></testResource>
+      <testResource><directory>../client/src/test/resources</directory></testResource>
+    </testResources>
+    <plugins>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>build-info</id>
+            <phase>compile</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>${project.basedir}/src/build/build-info.sh</argument>
+                <argument>${project.basedir}/../..</argument>
+                <argument>${quorate.release}</argument>
+                <argument>${project.build.outputDirectory}/io/quorate/statemachine/cluster/status/build.properties</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Test helpers of other modules, as source: a jar of tests would be missing in builds that compile none, as the launcher's. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>testCompile</goal></goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/../../wal/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/quorate/wal/log/Fuzz.java</include>
+                <include>io/quorate/wal/log/Logs.java</include>
+              </testIncludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
