@@ -119,6 +119,7 @@ class DamagedDirectoryTest {
     }
 
     @Test
+    @Tag("integration")
     void aDamagedCheckpointIsReportedByFileAndRepaired() throws IOException {
         assertThat(admin.checkpoint(Orders.SHARD)).hasSize(3);
         Orders.put(client, KEYS);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ class PlantedPaxosBugsTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("integration")
     void someSeedBreaksTheExpectedRuleAndPassesWithoutTheBug(PlantedBug bug) throws Exception {
         Consumer<Simulator> withBug = randomRun(bug.patches, directory.resolve("with"));
         OptionalLong seed = LongStream.range(0, MAX_SEEDS)
