@@ -17,9 +17,16 @@ import java.util.Optional;
  * @param sequence its place among the cluster's operations
  * @param locks what no other operation may work on until this one ends, such as {@code shard orders}
  * @param claim how many runners have taken it; only the last may record anything
+ * @param memo the procedure's {@link Memo}
  */
 public record Intent(
-        int version, long sequence, Submission request, List<String> locks, long claim, OperationStatus status) {
+        int version,
+        long sequence,
+        Submission request,
+        List<String> locks,
+        long claim,
+        OperationStatus status,
+        Optional<JsonNode> memo) {
     static final int VERSION = 1;
     static final int MAX_LINES = 50;
 
@@ -44,7 +51,7 @@ public record Intent(
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
-        return new Intent(VERSION, sequence, request, locks, 0, status);
+        return new Intent(VERSION, sequence, request, locks, 0, status, Optional.empty());
     }
 
     static Intent read(JsonNode json) {
@@ -97,7 +104,12 @@ public record Intent(
 
     Intent claimedBy(String node, long nowMillis) {
         List<String> lines = claim == 0 ? List.of() : List.of("node " + node + " continues the operation");
-        return new Intent(version, sequence, request, locks, claim + 1, noted(Optional.of(node), lines, nowMillis));
+        return new Intent(
+                version, sequence, request, locks, claim + 1, noted(Optional.of(node), lines, nowMillis), memo);
+    }
+
+    Intent remembering(JsonNode value) {
+        return new Intent(version, sequence, request, locks, claim, status, Optional.of(value));
     }
 
     Intent noting(List<String> lines, long nowMillis) {
@@ -144,6 +156,6 @@ public record Intent(
     }
 
     private Intent with(OperationStatus next) {
-        return new Intent(version, sequence, request, locks, claim, next);
+        return new Intent(version, sequence, request, locks, claim, next, memo);
     }
 }

@@ -19,6 +19,7 @@ final class NodeConnections implements ProcedureKind.Connections, AutoCloseable 
     private final Consumer<String> progress;
     private final List<ClusterAdmin> opened = new ArrayList<>();
     private Optional<ClusterAdmin> own = Optional.empty();
+    private Memo memo = Memo.inMemory();
 
     NodeConnections(ModuleContext node, Duration timeout, Consumer<ClusterCalls> setup, Consumer<String> progress) {
         this.node = node;
@@ -50,6 +51,16 @@ final class NodeConnections implements ProcedureKind.Connections, AutoCloseable 
     @Override
     public void progress(String line) {
         progress.accept(line);
+    }
+
+    NodeConnections keeping(Memo stored) {
+        memo = stored;
+        return this;
+    }
+
+    @Override
+    public Memo memo() {
+        return memo;
     }
 
     boolean mayHaveChanged() {

@@ -1,9 +1,14 @@
 package io.quorate.failover.procedure;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ShardId;
+import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -62,11 +67,36 @@ public record OperationStatus(
      * @param shards the shards that take the writes now
      * @param pauseMillis for how long writes paused, if one node saw the whole pause
      * @param notes what is left for the operator to do
+     * @param report the fields of the report that its kind has, in their JSON form; otherwise empty
      */
-    public record Result(String message, List<ShardId> shards, Optional<Long> pauseMillis, List<String> notes) {
+    public record Result(
+            String message,
+            List<ShardId> shards,
+            Optional<Long> pauseMillis,
+            List<String> notes,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, Object> report) {
         public Result {
             shards = List.copyOf(shards);
             notes = List.copyOf(notes);
+            report = Collections.unmodifiableMap(new LinkedHashMap<>(report));
+        }
+
+        /** Creates one without a report. */
+        public Result(String message, List<ShardId> shards, Optional<Long> pauseMillis, List<String> notes) {
+            this(message, shards, pauseMillis, notes, Map.of());
+        }
+
+        /** Creates one with a report. */
+        public static Result of(String message, List<String> notes, Record report) {
+            Map<String, Object> fields = new LinkedHashMap<>();
+            Map<?, ?> json = AdminJson.read(AdminJson.asReceived(report), Map.class);
+            json.forEach((name, value) -> fields.put(name.toString(), value));
+            return new Result(message, List.of(), Optional.empty(), notes, fields);
+        }
+
+        /** Returns the report as the type that the method which starts the operation names. */
+        public <T extends Record> T reportAs(Class<T> type) {
+            return AdminJson.read(AdminJson.write(report), type);
         }
     }
 

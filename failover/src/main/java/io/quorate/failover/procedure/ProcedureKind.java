@@ -24,6 +24,11 @@ public interface ProcedureKind<A extends Record> {
         ClusterAdmin to(List<String> addresses, Optional<ClusterId> cluster);
 
         void progress(String line);
+
+        /** Returns the record in the operation's intent. Before an intent is stored, it is empty and kept in memory. */
+        default Memo memo() {
+            return Memo.inMemory();
+        }
     }
 
     String name();

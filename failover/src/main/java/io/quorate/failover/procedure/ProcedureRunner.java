@@ -1,8 +1,10 @@
 package io.quorate.failover.procedure;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.retry.Backoff;
@@ -200,6 +202,26 @@ public final class ProcedureRunner implements AutoCloseable {
                     : it.failed(failure, time.millis());
         });
         return 0;
+    }
+
+    /** Returns the memo of the intent that {@link Procedures#open} was given. */
+    public Memo memoOf(Intent opened) {
+        return new Memo() {
+            private Optional<JsonNode> last = opened.memo();
+
+            @Override
+            public <T extends Record> Optional<T> read(Class<T> type) {
+                return last.map(json -> AdminJson.read(json, type));
+            }
+
+            @Override
+            public void write(Record value) {
+                last = save(it -> it.remembering(AdminJson.asReceived(value))).memo();
+                if (over) {
+                    throw new AdminException("DEPOSED", "node " + node + " no longer runs operation " + opened.id());
+                }
+            }
+        };
     }
 
     private void note(String line) {

@@ -33,16 +33,20 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
 
     /** Guarded by this. An interrupt must not reach the metadata shard, whose files it could close. */
     private boolean inStore;
+    /** Guarded by this. Keeps a wake-up until the step ends, although the step records its progress. */
+    private boolean woken;
 
     // Used only by the thread.
     private Optional<NodeConnections> connections = Optional.empty();
     private boolean changed;
+    private final ProcedureRunner runner;
 
     ProcedureWorker(ModuleContext node, StoredIntents intents, String id, Supplier<ProcedureKind<?>> kind) {
         this.node = node;
         this.intents = intents;
         this.id = id;
         this.kind = kind;
+        this.runner = new ProcedureRunner(node.self().node().value(), this, this, this);
         this.thread = DaemonThreads.unstarted("operation " + id, this::run);
     }
 
@@ -56,6 +60,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
 
     /** Ends the present step early, so that the runner reads its intent again. */
     synchronized void wake() {
+        woken = true;
         if (!inStore) {
             thread.interrupt();
         }
@@ -78,13 +83,20 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
 
     private void run() {
         log.info("[{}] operation {}: running", node.self().node(), id);
-        try (ProcedureRunner runner = new ProcedureRunner(node.self().node().value(), this, this, this)) {
-            for (OptionalLong pause = runner.step(); pause.isPresent() && !isDeposed(); pause = runner.step()) {
+        try (runner) {
+            for (OptionalLong pause = step(); pause.isPresent() && !isDeposed(); pause = step()) {
                 LockSupport.parkNanos(pause.getAsLong());
             }
         } catch (RuntimeException | Error e) {
             log.error("[{}] operation {}: internal error", node.self().node(), id, e);
         }
+    }
+
+    private OptionalLong step() {
+        synchronized (this) {
+            woken = false; // Each step begins by reading the intent.
+        }
+        return runner.step();
     }
 
     @Override
@@ -125,7 +137,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
         } finally {
             synchronized (this) {
                 inStore = false;
-                if (stopped) {
+                if (stopped || woken) {
                     thread.interrupt();
                 }
             }
@@ -161,7 +173,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
             }
         };
         Duration timeout = delayed ? LATER_TIMEOUT : Duration.ofMillis(request.timeoutMillis());
-        connections = Optional.of(new NodeConnections(node, timeout, setup, progress));
+        connections = Optional.of(new NodeConnections(node, timeout, setup, progress).keeping(runner.memoOf(intent)));
         return open(kind.get(), request, connections.get());
     }
 

@@ -2,21 +2,17 @@ package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.failover.handover.HandOverReport;
-import io.quorate.failover.procedure.OperationClient;
-import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.OperationStatus.Result;
-import io.quorate.failover.procedure.OperationStatus.State;
-import io.quorate.failover.procedure.Submission;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What a split and a switchover have in common. */
@@ -36,8 +32,8 @@ abstract class HandOverCommand extends OnOneShard implements Runnable {
     @Option(names = "--yes", description = "Do not ask before writes are stopped.")
     private boolean confirmed;
 
-    @Option(names = "--detach", description = "Return once the cluster has started it; see 'quorate operations'.")
-    private boolean detach;
+    @Mixin
+    private Following following;
 
     long maxPauseMillis() {
         return maxPause.toMillis();
@@ -58,57 +54,20 @@ abstract class HandOverCommand extends OnOneShard implements Runnable {
      */
     Runnable execute(
             ClusterAdmin admin, String kind, Record options, Optional<AdminException> obstacle, InThisProcess own) {
-        ClusterCalls calls = NodeModules.calls(admin);
-        OperationClient client = new OperationClient(admin);
-        Submission request = Submission.of(kind, options, abort, calls.timeout(), detach || calls.followsProgress());
-        OperationStatus submitted;
-        try {
-            submitted = obstacle.isEmpty() ? client.submit(request) : client.join(request);
-        } catch (AdminException e) {
-            if (!OperationClient.isLeftToCaller(e)) {
-                throw e;
-            }
-            if (detach) {
-                throw obstacle.orElse(e);
-            }
-            return abort
-                    ? printerOfAbort(own.abort().get())
-                    : printerOf(own.run().get());
-        }
-        OperationStatus last = follow(client, submitted);
-        if (detach && !last.hasEnded() && (!abort || last.state() == State.ABORTING)) {
-            return () -> printResult(Map.of("shard", shard(), "operation", last.id()), OperationClient.continues(last));
-        }
-        return abort
-                ? printerOfAbort(OperationClient.require(last, State.ABORTED).message())
-                : printerOf(OperationClient.require(last, State.DONE));
+        return following
+                .run(
+                        admin,
+                        output(),
+                        new Following.Request(kind, options, abort, obstacle, Map.of("shard", shard())),
+                        result -> abort ? printerOfAbort(result.message()) : printerOf(result),
+                        () -> abort
+                                ? printerOfAbort(own.abort().get())
+                                : printerOf(own.run().get()))
+                .orElse(() -> {});
     }
 
     /** The same operation with the caller's own connections. */
     record InThisProcess(Supplier<Result> run, Supplier<String> abort) {}
-
-    private OperationStatus follow(OperationClient client, OperationStatus submitted) {
-        Thread onInterrupt = new Thread(() -> output().note(OperationClient.continues(submitted)), "detach");
-        Runtime.getRuntime().addShutdownHook(onInterrupt);
-        try {
-            if (detach) {
-                return client.awaitStart(submitted);
-            }
-            return abort
-                    ? client.awaitAbort(submitted, output()::progress)
-                    : client.awaitEnd(submitted, output()::progress);
-        } finally {
-            withdraw(onInterrupt);
-        }
-    }
-
-    private static void withdraw(Thread hook) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(hook);
-        } catch (IllegalStateException shuttingDown) {
-            return; // The hook has started.
-        }
-    }
 
     private Runnable printerOfAbort(String outcome) {
         return () -> printResult(Map.of("shard", shard(), "outcome", outcome), outcome);
