@@ -99,7 +99,7 @@ class AccessMatrixTest {
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
             repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear
-            operations.submit operations.join operations.abort
+            operations.submit operations.join operations.abort operations.claim operations.report operations.heartbeat
             rejoin.plan rejoin.begin rejoin.end archive.ended salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
             recovery.combine

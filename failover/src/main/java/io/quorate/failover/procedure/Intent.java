@@ -2,6 +2,7 @@ package io.quorate.failover.procedure;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.procedure.OperationStatus.Caller;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
@@ -16,7 +17,7 @@ import java.util.Optional;
  *
  * @param sequence its place among the cluster's operations
  * @param locks what no other operation may work on until this one ends, such as {@code shard orders}
- * @param claim how many runners have taken it; only the last may record anything
+ * @param claim how many runners have taken it; only the last may record anything. If its caller runs it, that caller's token
  * @param memo the procedure's {@link Memo}
  */
 public record Intent(
@@ -48,6 +49,7 @@ public record Intent(
                 nowMillis,
                 List.of(),
                 0,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
@@ -112,6 +114,63 @@ public record Intent(
         return new Intent(version, sequence, request, locks, claim, status, Optional.of(value));
     }
 
+    /** Returns whether it has not ended, and its caller takes the steps. */
+    boolean needsCaller() {
+        return status.caller().isPresent() && !status.hasEnded();
+    }
+
+    Intent claimedByCaller(long token, long nowMillis) {
+        if (claim == token) {
+            return this;
+        }
+        Intent noted = noting(claim == 0 ? List.of() : List.of("a new command continues the operation"), nowMillis);
+        return new Intent(version, sequence, request, locks, token, noted.withCaller(Caller.RUNS), memo);
+    }
+
+    /** Returns it as it is shown once its caller is silent. That is not stored. */
+    Intent awaitingCaller() {
+        Failure silence = new Failure(ProcedureKind.NEEDS_CALLER, "it waits for its caller; repeat its command", true);
+        return with(delayedBy(Optional.of(silence), status.updatedMillis()).withCaller(Caller.AWAITED));
+    }
+
+    /** Ends it so that another operation can have its locks, unless a new caller has claimed it. */
+    Intent abandonedBy(long token, long nowMillis) {
+        return needsCaller() && claim == token
+                ? failed(new Failure(ProcedureKind.NEEDS_CALLER, "its caller stopped before the end", true), nowMillis)
+                : this;
+    }
+
+    /** Returns it with what a caller reports. Only the last to claim it counts, and any that has undone it. */
+    Intent reported(OperationOps.Report report, long nowMillis) {
+        if (!needsCaller()
+                || claim != report.token()
+                        && !(report.abort() && report.result().isPresent())) {
+            return this;
+        }
+        Intent noted = noting(report.progress(), nowMillis);
+        return report.result()
+                .map(result -> noted.ended(report.abort() ? State.ABORTED : State.DONE, result, nowMillis))
+                .or(() -> report.failure().map(failure -> noted.failed(failure, nowMillis)))
+                .orElse(noted);
+    }
+
+    private OperationStatus withCaller(Caller caller) {
+        return new OperationStatus(
+                status.id(),
+                status.kind(),
+                status.subject(),
+                status.state(),
+                status.node(),
+                status.startedMillis(),
+                status.updatedMillis(),
+                status.progress(),
+                status.progressCount(),
+                status.problem(),
+                status.abortRefusal(),
+                status.result(),
+                Optional.of(caller));
+    }
+
     Intent noting(List<String> lines, long nowMillis) {
         return lines.isEmpty() ? this : with(noted(status.node(), lines, nowMillis));
     }
@@ -131,7 +190,8 @@ public record Intent(
                 status.progressCount() + lines.size(),
                 status.problem(),
                 status.abortRefusal(),
-                status.result());
+                status.result(),
+                status.caller());
     }
 
     private Intent in(
@@ -152,7 +212,8 @@ public record Intent(
                 status.progressCount(),
                 problem,
                 abortRefusal,
-                result));
+                result,
+                status.caller()));
     }
 
     private Intent with(OperationStatus next) {

@@ -2,6 +2,7 @@ package io.quorate.failover.procedure;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.service.AdminException;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,30 @@ public final class IntentRules {
         return Optional.empty();
     }
 
-    private static AdminException conflict(Intent other, String why) {
+    /** Returns the operations that callers run, and that would keep a submission from being stored as a new one. */
+    static <A extends Record> List<Intent> callersInTheWay(
+            List<Intent> stored, Submission request, ProcedureKind<A> kind) {
+        boolean full = stored.stream().filter(it -> !it.status().hasEnded()).count() >= MAX_RUNNING;
+        A wanted = AdminJson.read(request.arguments(), kind.arguments());
+        return stored.stream()
+                .filter(it -> it.needsCaller() && !it.id().equals(request.id()))
+                .filter(it -> full
+                        || !Collections.disjoint(it.locks(), kind.locks(wanted))
+                        || it.request().kind().equals(request.kind())
+                                && it.status().subject().equals(kind.subject(wanted)))
+                .toList();
+    }
+
+    /** Returns whether a submission repeats or aborts this operation. */
+    static boolean continues(Intent other, Submission request, ProcedureKind<?> kind) {
+        try {
+            return match(List.of(other), request, kind).isPresent();
+        } catch (AdminException conflict) {
+            return false;
+        }
+    }
+
+    static AdminException conflict(Intent other, String why) {
         return new AdminException(
                 CONFLICTING,
                 "the " + other.request().kind() + " of " + other.status().subject() + " (operation " + other.id()

@@ -48,6 +48,18 @@ public final class OperationClient {
         return call(OperationOps.JOIN, request);
     }
 
+    OperationStatus claim(Submission request) {
+        return call(OperationOps.CLAIM, request);
+    }
+
+    OperationOps.Standing report(OperationOps.Report report, Duration timeout) {
+        return call(
+                report.hasNews() ? OperationOps.REPORT : OperationOps.HEARTBEAT,
+                report,
+                System.nanoTime() + timeout.toNanos(),
+                timeout);
+    }
+
     /** @throws AdminException {@code REFUSED} if the operation has ended in another way */
     public OperationStatus requestAbort(String id) {
         OperationStatus status = get(id);
@@ -122,6 +134,10 @@ public final class OperationClient {
 
     /** Says that an operation does not need its caller, and how to see and abort it. */
     public static String continues(OperationStatus status) {
+        if (status.caller().isPresent()) {
+            return "operation " + status.id() + " is left to the command that began it; see 'quorate operations show "
+                    + status.id() + "'";
+        }
         return "operation " + status.id() + " continues in the cluster; see 'quorate operations show " + status.id()
                 + (status.state() == State.ABORTING
                         ? "'"
@@ -137,7 +153,7 @@ public final class OperationClient {
         for (int poll = 0; !now.hasEnded() && !enough.test(now); poll++) {
             delayedBefore &= now.problem().isPresent();
             if (now.problem().isPresent() && !delayedBefore
-                    || (delayedBefore || now.node().isEmpty())
+                    || (delayedBefore || now.node().isEmpty() && now.caller().isEmpty())
                             && ClusterCalls.remaining(deadline).isZero()) {
                 break;
             }
@@ -163,13 +179,16 @@ public final class OperationClient {
     }
 
     private <Q, R> R call(AdminOperation<Q, R> operation, Q request) {
-        long deadline = calls.deadline();
+        return call(operation, request, calls.deadline(), ClusterCalls.STEP.multipliedBy(2));
+    }
+
+    private <Q, R> R call(AdminOperation<Q, R> operation, Q request, long deadline, Duration each) {
         long modulesBy = Math.min(deadline, System.nanoTime() + MODULE_NANOS);
         return calls.eventually(deadline, "'" + operation + "'", () -> {
             String address = leader.orElseGet(
                     () -> calls.locateLeader(ShardId.METADATA, List.of()).address());
             try {
-                R reply = calls.call(address, operation, request, ClusterCalls.STEP.multipliedBy(2));
+                R reply = calls.call(address, operation, request, each);
                 leader = Optional.of(address);
                 return reply;
             } catch (AdminException e) {

@@ -22,6 +22,7 @@ import java.util.Optional;
  * @param problem why it failed or, while it runs, what has delayed it for longer than its timeout
  * @param abortRefusal why the last request to abort it was refused
  * @param result present if it is done or aborted
+ * @param caller present if it needs its caller's files or credentials, so that the caller takes the steps instead of a node
  */
 public record OperationStatus(
         String id,
@@ -35,7 +36,22 @@ public record OperationStatus(
         long progressCount,
         Optional<Failure> problem,
         Optional<Failure> abortRefusal,
-        Optional<Result> result) {
+        Optional<Result> result,
+        Optional<Caller> caller) {
+
+    /** What the caller of an operation that needs it is doing. */
+    public enum Caller {
+        /** It takes the steps, or did until the end. */
+        RUNS,
+        /** It has fallen silent. Repeat its command to continue. */
+        AWAITED;
+
+        @JsonValue
+        @Override
+        public String toString() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
 
     /** How far an operation is. */
     public enum State {
@@ -84,6 +100,11 @@ public record OperationStatus(
         /** Creates one without a report. */
         public Result(String message, List<ShardId> shards, Optional<Long> pauseMillis, List<String> notes) {
             this(message, shards, pauseMillis, notes, Map.of());
+        }
+
+        /** Creates one that has only a message. */
+        public static Result of(String message) {
+            return new Result(message, List.of(), Optional.empty(), List.of());
         }
 
         /** Creates one with a report. */

@@ -46,6 +46,14 @@ public interface ProcedureKind<A extends Record> {
     /** @throws AdminException {@link #NEEDS_CALLER} if this node cannot run the operation */
     default void checkRunnable(A arguments, Connections connections) {}
 
+    /**
+     * Returns the command that undoes the operation where its caller runs it. Without one, an abort only stops the caller and ends the
+     * record.
+     */
+    default Optional<String> abortCommand(A arguments) {
+        return Optional.empty();
+    }
+
     /** @param request is an abort if the intent only undoes what another caller has left unfinished */
     Procedure<Result> open(A arguments, Submission request, Connections connections);
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
+import java.util.function.UnaryOperator;
 
 /** Serves {@link OperationOps}, and runs the stored operations while its node leads the metadata. Thread-safe. */
 public final class ProcedureModule implements NodeModule {
@@ -21,6 +22,8 @@ public final class ProcedureModule implements NodeModule {
     private record Serving(ModuleContext node, StoredIntents intents) {}
 
     private volatile Optional<Serving> serving = Optional.empty();
+
+    private final CallerPresence callers = new CallerPresence();
 
     /** By the operation's id. Guarded by this. */
     private final Map<String, ProcedureWorker> workers = new HashMap<>();
@@ -32,13 +35,20 @@ public final class ProcedureModule implements NodeModule {
         serving = Optional.of(now);
         node.serve(OperationOps.SUBMIT, request -> submit(now, request, kind(request.kind()), true));
         node.serve(OperationOps.JOIN, request -> submit(now, request, kind(request.kind()), false));
+        node.serve(OperationOps.CLAIM, request -> claim(now, request, kind(request.kind())));
+        node.serve(
+                OperationOps.REPORT,
+                report -> standing(
+                        report, intents.update(report.id(), it -> it.reported(report, System.currentTimeMillis()))));
+        node.serve(OperationOps.HEARTBEAT, report -> standing(report, intents.get(report.id())));
         node.serve(OperationOps.ABORT, request -> abort(intents, request.id()));
-        node.serve(OperationOps.SHOW, request -> intents.get(request.id()).status());
+        node.serve(OperationOps.SHOW, request -> callers.statusOf(intents.get(request.id())));
         node.serve(
                 OperationOps.LIST,
                 request -> new OperationOps.Operations(
-                        intents.all().stream().map(Intent::status).toList()));
+                        intents.all().stream().map(callers::statusOf).toList()));
         node.addFindingsToStatus(() -> intents.runningHere().stream()
+                .filter(intent -> !intent.needsCaller())
                 .map(intent -> finding(intent.status()))
                 .toList());
     }
@@ -55,24 +65,75 @@ public final class ProcedureModule implements NodeModule {
     private <A extends Record> OperationStatus submit(
             Serving now, Submission request, ProcedureKind<A> kind, boolean mayStart) {
         A arguments = AdminJson.read(request.arguments(), kind.arguments());
-        Optional<Intent> running = IntentRules.match(now.intents().all(), request, kind);
+        List<Intent> stored = now.intents().all();
+        Optional<Intent> running = IntentRules.match(
+                stored.stream().filter(it -> !it.needsCaller()).toList(), request, kind);
         if (running.isEmpty()) {
             checkRunnable(now.node(), kind, arguments, mayStart);
+            endAbandoned(now.intents(), IntentRules.callersInTheWay(stored, request, kind));
         }
-        Intent intent =
-                running.orElseGet(() -> now.intents().add((stored, sequence) -> IntentRules.match(stored, request, kind)
-                        .orElseGet(() -> Intent.of(
-                                sequence,
-                                request,
-                                kind.subject(arguments),
-                                kind.locks(arguments),
-                                System.currentTimeMillis()))));
+        Intent intent = running.orElseGet(() -> add(now.intents(), request, kind, UnaryOperator.identity()));
+        if (intent.needsCaller()) {
+            throw new AdminException(ProcedureKind.NEEDS_CALLER, OperationClient.continues(intent.status()));
+        }
         tick();
         return request.abort() && !intent.request().abort() ? abort(now.intents(), intent.id()) : intent.status();
     }
 
-    private static <A extends Record> void checkRunnable(
-            ModuleContext node, ProcedureKind<A> kind, A arguments, boolean mayStart) {
+    private static <A extends Record> Intent add(
+            StoredIntents intents, Submission request, ProcedureKind<A> kind, UnaryOperator<Intent> ifNew) {
+        A arguments = AdminJson.read(request.arguments(), kind.arguments());
+        return intents.add((stored, sequence) -> IntentRules.match(stored, request, kind)
+                .orElseGet(() -> ifNew.apply(Intent.of(
+                        sequence,
+                        request,
+                        kind.subject(arguments),
+                        kind.locks(arguments),
+                        System.currentTimeMillis()))));
+    }
+
+    private OperationStatus claim(Serving now, Submission request, ProcedureKind<?> kind) {
+        checkLevel(now.node());
+        StoredIntents intents = now.intents();
+        endAbandoned(
+                intents,
+                IntentRules.callersInTheWay(intents.all(), request, kind).stream()
+                        .filter(other -> !IntentRules.continues(other, request, kind))
+                        .toList());
+        UnaryOperator<Intent> own = it -> it.claimedByCaller(request.token(), System.currentTimeMillis());
+        Intent intent = add(intents, request, kind, own);
+        if (!intent.needsCaller()) {
+            throw IntentRules.conflict(intent, "is run by the cluster");
+        }
+        if (request.abort()) {
+            return intent.status();
+        }
+        callers.heard(intent.id());
+        Intent claimed = intents.update(intent.id(), it -> it.needsCaller() ? own.apply(it) : it);
+        if (!claimed.needsCaller()) {
+            throw new AdminException("CONFLICT", "operation " + intent.id() + " has just ended");
+        }
+        return claimed.status();
+    }
+
+    /** Ends the operations whose callers are gone. It takes a few seconds to learn that of a caller that has just stopped. */
+    private void endAbandoned(StoredIntents intents, List<Intent> inTheWay) {
+        for (Intent other : inTheWay) {
+            if (callers.awaitVerdict(other)) {
+                intents.update(other.id(), it -> it.abandonedBy(other.claim(), System.currentTimeMillis()));
+            }
+        }
+    }
+
+    private OperationOps.Standing standing(OperationOps.Report report, Intent intent) {
+        boolean own = intent.needsCaller() && intent.claim() == report.token();
+        if (own) {
+            callers.heard(intent.id());
+        }
+        return new OperationOps.Standing(intent.status().state(), own);
+    }
+
+    private static void checkLevel(ModuleContext node) {
         int level = node.requireLedMetadata().featureLevel();
         if (level < VersionSupport.OWNERSHIP) {
             throw new AdminException(
@@ -80,6 +141,11 @@ public final class ProcedureModule implements NodeModule {
                     "the cluster runs operations from feature level " + VersionSupport.OWNERSHIP + ", and is at "
                             + level + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
         }
+    }
+
+    private static <A extends Record> void checkRunnable(
+            ModuleContext node, ProcedureKind<A> kind, A arguments, boolean mayStart) {
+        checkLevel(node);
         if (!mayStart) {
             throw new AdminException(
                     ProcedureKind.NEEDS_CALLER, "no " + kind.name() + " of " + kind.subject(arguments) + " is running");
@@ -91,6 +157,9 @@ public final class ProcedureModule implements NodeModule {
 
     private OperationStatus abort(StoredIntents intents, String id) {
         Intent before = intents.get(id);
+        if (before.needsCaller()) {
+            return stopCaller(intents, before, kind(before.request().kind()));
+        }
         if (before.status().state() != OperationStatus.State.RUNNING) {
             return before.status();
         }
@@ -100,6 +169,23 @@ public final class ProcedureModule implements NodeModule {
             Optional.ofNullable(workers.get(id)).ifPresent(ProcedureWorker::wake);
         }
         return status;
+    }
+
+    private static <A extends Record> OperationStatus stopCaller(
+            StoredIntents intents, Intent intent, ProcedureKind<A> kind) {
+        kind.abortCommand(AdminJson.read(intent.request().arguments(), kind.arguments()))
+                .ifPresent(command -> {
+                    throw new AdminException(
+                            "REFUSED", "only its caller can undo operation " + intent.id() + "; run '" + command + "'");
+                });
+        OperationStatus.Result stopped = OperationStatus.Result.of(
+                "the " + kind.name() + " of " + intent.status().subject() + " is stopped, and what it has done stays");
+        return intents.update(
+                        intent.id(),
+                        it -> it.needsCaller()
+                                ? it.ended(OperationStatus.State.ABORTED, stopped, System.currentTimeMillis())
+                                : it)
+                .status();
     }
 
     private static ClusterFinding finding(OperationStatus status) {
@@ -133,7 +219,11 @@ public final class ProcedureModule implements NodeModule {
             }
             return gone;
         });
+        callers.watch(running);
         for (Intent intent : running) {
+            if (intent.needsCaller()) {
+                continue;
+            }
             workers.computeIfAbsent(intent.id(), id -> {
                 ProcedureWorker worker = new ProcedureWorker(
                         now.node(),

@@ -2,6 +2,7 @@ package io.quorate.failover.procedure;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.UUID;
 
@@ -30,6 +31,11 @@ public record Submission(
         if (millis < 0 || millis > MAX_MILLIS) {
             throw new IllegalArgumentException(name + " must be from 0 to " + MAX_MILLIS + ", not " + millis);
         }
+    }
+
+    /** Returns what tells its caller from others that run the same operation. It is never zero. */
+    long token() {
+        return UUID.nameUUIDFromBytes(id.getBytes(StandardCharsets.UTF_8)).getMostSignificantBits() >>> 12 | 1;
     }
 
     /** Creates one with a new id. */

@@ -88,6 +88,51 @@ class IntentRulesTest {
     }
 
     @Test
+    void onlyTheLastCallerRecordsAndAnAbortEndsItOnlyOnceItHasSucceeded() {
+        Intent adopted = running(AT_M).claimedByCaller(3, 1).claimedByCaller(5, 2);
+        Optional<Result> result = Optional.of(Result.of("over"));
+
+        assertThat(adopted.claimedByCaller(5, 3)).isEqualTo(adopted);
+        assertThat(adopted.reported(report(3, false, result), 3)).isEqualTo(adopted);
+        assertThat(adopted.reported(report(7, true, Optional.empty()), 3)).isEqualTo(adopted);
+        assertThat(adopted.abandonedBy(3, 3)).isEqualTo(adopted);
+        assertThat(adopted.reported(report(7, true, result), 3).status().state())
+                .isEqualTo(State.ABORTED);
+        assertThat(adopted.reported(report(5, false, Optional.empty()), 3)
+                        .status()
+                        .problem())
+                .contains(FAILURE);
+        assertThat(adopted.reported(report(5, false, result), 3).status().progress())
+                .containsExactly("a new command continues the operation", "line");
+        assertThat(adopted.write().toString()).contains("\"claim\":5", "\"caller\":\"runs\"");
+    }
+
+    private static OperationOps.Report report(long token, boolean abort, Optional<Result> result) {
+        return new OperationOps.Report(
+                "id",
+                token,
+                abort,
+                List.of("line"),
+                result,
+                result.isEmpty() ? Optional.of(FAILURE) : Optional.empty());
+    }
+
+    @Test
+    void aCallerHoldsItsLocksUntilItIsFoundToBeGone() {
+        Intent held = running(AT_M).claimedByCaller(3, 1);
+        Submission other = request("split", SplitOptions.of(new ShardId("b")), false);
+
+        assertThat(IntentRules.callersInTheWay(List.of(held, running(AT_M)), other, SPLIT))
+                .containsExactly(held);
+        assertThat(IntentRules.continues(held, other, SPLIT)).isFalse();
+        assertThat(IntentRules.continues(held, request("split", AT_M, false), SPLIT))
+                .isTrue();
+        assertThatThrownBy(() -> IntentRules.match(List.of(held), other, SPLIT)).hasMessageContaining(held.id());
+        assertThat(IntentRules.match(List.of(held.abandonedBy(3, 2)), other, SPLIT))
+                .isEmpty();
+    }
+
+    @Test
     void theHistoryAndTheProgressAreBounded() {
         List<Intent> stored = new ArrayList<>(List.of(running(AT_M)));
         IntStream.rangeClosed(1, 52).forEach(end -> stored.add(running(AT_M).failed(FAILURE, end)));

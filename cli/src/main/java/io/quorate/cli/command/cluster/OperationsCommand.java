@@ -26,12 +26,18 @@ import picocli.CommandLine.Parameters;
 public final class OperationsCommand extends CommandGroup {
     private static String headline(OperationStatus operation) {
         return String.format(
-                "%s  %s of %s, %s, started %s",
+                "%s  %s of %s, %s, started %s%s",
                 operation.id(),
                 operation.kind(),
                 operation.subject(),
                 operation.state(),
-                Instant.ofEpochMilli(operation.startedMillis()).truncatedTo(ChronoUnit.SECONDS));
+                Instant.ofEpochMilli(operation.startedMillis()).truncatedTo(ChronoUnit.SECONDS),
+                operation
+                        .caller()
+                        .map(caller -> caller == OperationStatus.Caller.RUNS
+                                ? ", run by its caller"
+                                : ", waiting for its caller")
+                        .orElse(""));
     }
 
     /** Returns its result, else its problem, else its newest progress. */

@@ -5,13 +5,16 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.failover.handover.HandOverReport;
+import io.quorate.failover.procedure.CallerRun;
 import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
@@ -54,20 +57,24 @@ abstract class HandOverCommand extends OnOneShard implements Runnable {
      */
     Runnable execute(
             ClusterAdmin admin, String kind, Record options, Optional<AdminException> obstacle, InThisProcess own) {
+        Function<Result, Runnable> printer = result -> abort ? printerOfAbort(result.message()) : printerOf(result);
         return following
                 .run(
                         admin,
                         output(),
                         new Following.Request(kind, options, abort, obstacle, Map.of("shard", shard())),
-                        result -> abort ? printerOfAbort(result.message()) : printerOf(result),
-                        () -> abort
-                                ? printerOfAbort(own.abort().get())
-                                : printerOf(own.run().get()))
+                        printer,
+                        () -> printer.apply(CallerRun.run(
+                                admin,
+                                Submission.of(kind, options, abort, Duration.ZERO, false),
+                                output()::progress,
+                                abort ? own.abort().andThen(Result::of) : own.run(),
+                                result -> result)))
                 .orElse(() -> {});
     }
 
-    /** The same operation with the caller's own connections. */
-    record InThisProcess(Supplier<Result> run, Supplier<String> abort) {}
+    /** The same operation with the caller's own connections, given the consumer of its progress. */
+    record InThisProcess(Function<Consumer<String>, Result> run, Function<Consumer<String>, String> abort) {}
 
     private Runnable printerOfAbort(String outcome) {
         return () -> printResult(Map.of("shard", shard(), "outcome", outcome), outcome);

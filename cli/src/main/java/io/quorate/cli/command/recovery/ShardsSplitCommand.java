@@ -9,7 +9,6 @@ import io.quorate.failover.procedure.kinds.SplitKind;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -58,10 +57,10 @@ public final class ShardsSplitCommand extends HandOverCommand {
                 Optional.ofNullable(archives).map(ArchiveOptions::forNodes),
                 maxPauseMillis());
         withAdmin(admin -> {
-                    Supplier<ShardSplit> split = () -> new ShardSplit(admin, shard(), output()::progress);
                     InThisProcess own = new InThisProcess(
-                            () -> SplitKind.result(split.get().run(SplitKind.request(options))),
-                            () -> split.get().abort());
+                            progress -> SplitKind.result(
+                                    new ShardSplit(admin, shard(), progress).run(SplitKind.request(options))),
+                            progress -> new ShardSplit(admin, shard(), progress).abort());
                     return execute(admin, SplitOptions.KIND, options, Optional.empty(), own);
                 })
                 .run();

@@ -9,7 +9,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShipTarget;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -72,10 +71,12 @@ final class StandbySwitchoverCommand extends HandOverCommand {
                 returnTo == null ? List.of() : returnTo.addresses(),
                 endSlots,
                 maxPauseMillis());
-        Supplier<StandbySwitchover> steps = () -> new StandbySwitchover(here, there, shard(), output()::progress);
+
         InThisProcess own = new InThisProcess(
-                () -> SwitchoverKind.result(options, steps.get().run(SwitchoverKind.request(options))),
-                () -> steps.get().abort());
+                progress -> SwitchoverKind.result(
+                        options,
+                        new StandbySwitchover(here, there, shard(), progress).run(SwitchoverKind.request(options))),
+                progress -> new StandbySwitchover(here, there, shard(), progress).abort());
         return execute(here, SwitchoverOptions.KIND, options, obstacle, own);
     }
 

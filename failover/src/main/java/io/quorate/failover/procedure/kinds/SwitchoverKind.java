@@ -19,6 +19,7 @@ import io.quorate.topology.ShardId;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
@@ -87,6 +88,12 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
                             + "); run 'quorate standby switchover' without --detach, which then uses your credentials",
                     e);
         }
+    }
+
+    @Override
+    public Optional<String> abortCommand(SwitchoverOptions options) {
+        return Optional.of("quorate standby switchover " + options.shard() + " " + String.join(",", options.standby())
+                + " --abort");
     }
 
     @Override

@@ -20,13 +20,13 @@ export function operationsSection({ operations = [] }) {
 }
 
 /** @param {Operation} operation */
-function operationItem({ id, kind, subject, state, started, progress, problem, result }) {
+function operationItem({ id, kind, subject, state, started, caller, progress, problem, result }) {
   const news = result?.message ?? problem?.message ?? progress.at(-1);
   return h(
     "li",
     { key: id },
     h("p.row", {}, h("strong.grow", {}, `${label(kind)} of ${subject}`), badge(state)),
-    h("p.muted", {}, h("time", { datetime: started }, time(Date.parse(started))), ` · ${id}`),
+    h("p.muted", {}, h("time", { datetime: started }, time(Date.parse(started))), ` · ${id}${caller === "runs" ? " · run by its caller" : ""}`),
     news && h("p", {}, news),
   );
 }

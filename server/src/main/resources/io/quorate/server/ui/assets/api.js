@@ -21,7 +21,7 @@
  * @typedef {{policy: Policy, node?: string, holds: Hold[]}} Planner
  * @typedef {{id: number, action: Action, began: string, outcome: string, detail?: string}} Decision
  * @typedef {{id: string, kind: string, subject: string, state: string, started: string, progress: string[],
- *   problem?: {message: string}, result?: {message: string}}} Operation
+ *   caller?: string, problem?: {message: string}, result?: {message: string}}} Operation
  * @typedef {{name: string, role: string, mayOperate: boolean, reason?: string}} Caller
  * @typedef {{code: string, severity: string, node?: string, shard?: string, message: string, nextStep: string}} Finding
  * @typedef {{state: State, findings: Finding[]}} ClusterHealth

@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -496,6 +497,11 @@ public final class ClusterCalls implements AutoCloseable {
         } catch (AdminException unreachable) {
             return Optional.empty();
         }
+    }
+
+    /** Runs a task beside the caller, until it ends, is cancelled or this instance is closed. */
+    public Future<?> inBackground(Runnable task) {
+        return asking.submit(task);
     }
 
     /** Makes a call that may take long, and does something else once a second until it is answered. */
