@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.wal.engine.ThreadOwner;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.Failover;
 import io.quorate.failover.backup.BackupScheduler;
@@ -59,6 +60,10 @@ public final class QuorateServer implements AutoCloseable {
     private final HealthCheck health;
     private final MetricsPage samples;
     private final UsageMetrics usage;
+
+/** Owns the work that also runs while the node does not serve. */
+private final ThreadOwner threads = new ThreadOwner();
+
     private final MetricRegistry metrics = new ExportedRegistry();
     private final ClusterApi api = new ClusterApi();
 
@@ -75,7 +80,7 @@ public final class QuorateServer implements AutoCloseable {
         this.name = settings.node.node();
         this.drainTimeout = settings.drainTimeout;
         this.health = new HealthCheck(name);
-        this.usage = new UsageMetrics(settings.node.dataDirectory());
+        this.usage = new UsageMetrics(settings.node.dataDirectory(), threads);
         this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty, Optional.of(usage));
     }
 
@@ -222,6 +227,7 @@ public final class QuorateServer implements AutoCloseable {
         } finally {
             http.ifPresent(NodeHttpServer::close);
             probes.ifPresent(NodeHttpServer::close);
+threads.stopAndAwait();
         }
     }
 

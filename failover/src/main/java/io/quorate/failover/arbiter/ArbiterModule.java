@@ -30,8 +30,8 @@ public final class ArbiterModule implements NodeModule {
     public void start(ModuleContext context) {
         node = context;
         duties = new GuardDuties(node);
-        setup = new GuardSetup(node.cluster(), node.settings().tls());
-        standby = new StandbyRequests(duties, node.settings().tls());
+        setup = new GuardSetup(node.cluster(), node.connector());
+        standby = new StandbyRequests(duties, node.connector());
 
         node.serve(ArbiterProtocol.STATUS, call -> status(led(call)));
         node.serve(ArbiterProtocol.SET, call -> setup.set(led(call), call));

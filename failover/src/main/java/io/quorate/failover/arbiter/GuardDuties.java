@@ -1,12 +1,11 @@
 package io.quorate.failover.arbiter;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.wal.log.Ordering;
 import java.util.Collection;
@@ -17,7 +16,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
 /** Keeps one {@link GuardDuty} for each guarded replica that needs one. A duty occupies at most two threads. Thread-safe. */
@@ -30,10 +28,11 @@ final class GuardDuties implements AutoCloseable {
     private final ModuleContext node;
     private final Map<DutyKey, GuardDuty> duties = new ConcurrentHashMap<>();
     private Optional<Future<?>> ticking = Optional.empty();
-    private final ExecutorService workers = Executors.newCachedThreadPool(DaemonThreads.named("arbiter-call"));
+    private final ExecutorService workers;
 
     GuardDuties(ModuleContext node) {
         this.node = node;
+this.workers = node.threads().cachedPool("arbiter-call", Stop.INTERRUPT);
     }
 
     synchronized void start() {
@@ -78,10 +77,10 @@ final class GuardDuties implements AutoCloseable {
     }
 
     private GuardDuty begin(GuardedShard shard, GuardTerms terms) {
-        Optional<TlsFiles> tls = node.settings().tls();
+        
         return terms.stage() == GuardStage.PRIMARY
-                ? new LeaseKeeper(shard, terms, tls)
-                : new TakeoverDriver(shard, terms, tls, node.losses());
+                ? new LeaseKeeper(shard, terms, node.connector())
+                : new TakeoverDriver(shard, terms, node.connector(), node.losses());
     }
 
     private void end(DutyKey key) {

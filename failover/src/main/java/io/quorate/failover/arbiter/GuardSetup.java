@@ -2,6 +2,7 @@ package io.quorate.failover.arbiter;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Guard;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
@@ -12,7 +13,6 @@ import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.ClusterId;
@@ -32,11 +32,11 @@ final class GuardSetup {
     private static final Logger log = LoggerFactory.getLogger(GuardSetup.class);
 
     private final ClusterId cluster;
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
 
-    GuardSetup(ClusterId cluster, Optional<TlsFiles> tls) {
+    GuardSetup(ClusterId cluster, AdminConnector connector) {
         this.cluster = cluster;
-        this.tls = tls;
+        this.connector = connector;
     }
 
     /** The primary takes its guard last, when both other sites can grant leases. No claim succeeds before its first heartbeat. */
@@ -67,10 +67,10 @@ final class GuardSetup {
         ShipTarget target = checkedTarget(shard, slot);
         List<String> addresses = request.addresses();
         ShardId name = request.arbiterShard();
-        RemoteShard arbiter = SiteLink.at("arbiter", () -> SiteLink.locate(addresses, name, tls));
+        RemoteShard arbiter = SiteLink.at("arbiter", () -> SiteLink.locate(addresses, name, connector));
         RemoteShard standby = SiteLink.at(
                 "standby",
-                () -> SiteLink.locate(target.addresses(), target.shard().orElse(shard.name()), tls));
+                () -> SiteLink.locate(target.addresses(), target.shard().orElse(shard.name()), connector));
         if (arbiter.cluster().equals(cluster) || arbiter.cluster().equals(standby.cluster())) {
             throw ArbiterProtocol.refused("the arbiter must be in a third cluster, but " + String.join(",", addresses)
                     + " is that of the " + (arbiter.cluster().equals(cluster) ? "primary" : "standby"));
@@ -133,6 +133,6 @@ final class GuardSetup {
     }
 
     private <Q, R> R call(String name, RemoteShard site, AdminOperation<Q, R> operation, Q arguments) {
-        return SiteLink.at(name, () -> SiteLink.callOnce(site, tls, operation, arguments));
+        return SiteLink.at(name, () -> SiteLink.callOnce(site, connector, operation, arguments));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.failover.arbiter;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.GuardTerms;
@@ -7,7 +8,6 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
@@ -27,11 +27,11 @@ final class LeaseKeeper implements GuardDuty {
     private final SiteLink standby;
     private final List<PacedTask> renewals;
 
-    LeaseKeeper(GuardedShard shard, GuardTerms terms, Optional<TlsFiles> tls) {
+    LeaseKeeper(GuardedShard shard, GuardTerms terms, AdminConnector connector) {
         this.shard = shard;
         this.terms = terms;
-        this.arbiter = new SiteLink(terms.arbiter(), tls, ArbiterProtocol.POLL_TIMEOUT);
-        this.standby = new SiteLink(terms.standby(), tls, ArbiterProtocol.POLL_TIMEOUT);
+        this.arbiter = new SiteLink(terms.arbiter(), connector, ArbiterProtocol.POLL_TIMEOUT);
+        this.standby = new SiteLink(terms.standby(), connector, ArbiterProtocol.POLL_TIMEOUT);
         this.renewals = List.of(
                 renewal("arbiter", arbiter, ArbiterProtocol.RECORD_POLL),
                 renewal("standby", standby, ArbiterProtocol.STANDBY_POLL));

@@ -1,9 +1,9 @@
 package io.quorate.failover.arbiter;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -20,23 +20,23 @@ final class SiteLink implements AutoCloseable {
     private final ClusterCalls calls;
     private volatile Optional<String> leader = Optional.empty();
 
-    SiteLink(RemoteShard site, Optional<TlsFiles> tls, Duration timeout) {
+    SiteLink(RemoteShard site, AdminConnector connector, Duration timeout) {
         this.site = site;
         this.timeout = timeout;
-        this.calls = connect(site.addresses(), tls, timeout);
+        this.calls = connect(site.addresses(), connector, timeout);
         calls.binding().bind(site.cluster());
     }
 
     /** Asks the nodes which cluster they form. */
-    static RemoteShard locate(List<String> addresses, ShardId shard, Optional<TlsFiles> tls) {
-        try (ClusterCalls calls = connect(RemoteShard.checked(addresses), tls, ArbiterProtocol.CHANGE_TIMEOUT)) {
+    static RemoteShard locate(List<String> addresses, ShardId shard, AdminConnector connector) {
+        try (ClusterCalls calls = connect(RemoteShard.checked(addresses), connector, ArbiterProtocol.CHANGE_TIMEOUT)) {
             return new RemoteShard(ClusterId.parse(calls.cluster()), shard, addresses);
         }
     }
 
     /** Makes one call over a connection of its own. */
-    static <Q, R> R callOnce(RemoteShard site, Optional<TlsFiles> tls, AdminOperation<Q, R> operation, Q arguments) {
-        try (SiteLink link = new SiteLink(site, tls, ArbiterProtocol.CHANGE_TIMEOUT)) {
+    static <Q, R> R callOnce(RemoteShard site, AdminConnector connector, AdminOperation<Q, R> operation, Q arguments) {
+        try (SiteLink link = new SiteLink(site, connector, ArbiterProtocol.CHANGE_TIMEOUT)) {
             return link.call(operation, arguments);
         }
     }
@@ -51,8 +51,8 @@ final class SiteLink implements AutoCloseable {
         }
     }
 
-    private static ClusterCalls connect(List<String> addresses, Optional<TlsFiles> tls, Duration timeout) {
-        return new ClusterCalls(addresses, tls, timeout, timeout, line -> {});
+    private static ClusterCalls connect(List<String> addresses, AdminConnector connector, Duration timeout) {
+        return connector.open(addresses, timeout, line -> {});
     }
 
     RemoteShard site() {

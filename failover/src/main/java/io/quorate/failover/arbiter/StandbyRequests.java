@@ -2,6 +2,7 @@ package io.quorate.failover.arbiter;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Guard;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
@@ -9,7 +10,6 @@ import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** What a standby's leader answers to its primary and to an operator. Blocking. */
-record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
+record StandbyRequests(GuardDuties duties, AdminConnector connector) {
     Voted poll(GuardedShard shard, Ballot request) {
         Optional<GuardTerms> known = termsOf(shard, request.id());
         Optional<GuardTerms> watching = known.filter(terms -> terms.stage() == GuardStage.WATCHING);
@@ -63,7 +63,7 @@ record StandbyRequests(GuardDuties duties, Optional<TlsFiles> tls) {
             SiteLink.at(
                     "arbiter",
                     () -> SiteLink.callOnce(
-                            terms.arbiter(), tls, ArbiterProtocol.RECORD_POLL, Ballot.of(terms, terms.arbiter())));
+                            terms.arbiter(), connector, ArbiterProtocol.RECORD_POLL, Ballot.of(terms, terms.arbiter())));
             shard.swap(
                     present.map(GuardTerms::guard).orElseGet(shard::guardWithoutTerms),
                     terms.at(GuardStage.WATCHING).guard());

@@ -1,5 +1,6 @@
 package io.quorate.failover.arbiter;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.ArbiterRecord;
@@ -14,7 +15,6 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -42,11 +42,11 @@ final class TakeoverDriver implements GuardDuty {
     /** Guarded by this object's monitor, which is never held during a call. */
     private final TakeoverCore core;
 
-    TakeoverDriver(GuardedShard shard, GuardTerms terms, Optional<TlsFiles> tls, LossRecorder losses) {
+    TakeoverDriver(GuardedShard shard, GuardTerms terms, AdminConnector connector, LossRecorder losses) {
         this.losses = losses;
         this.shard = shard;
         this.id = terms.id();
-        this.arbiter = new SiteLink(terms.arbiter(), tls, ArbiterProtocol.POLL_TIMEOUT);
+        this.arbiter = new SiteLink(terms.arbiter(), connector, ArbiterProtocol.POLL_TIMEOUT);
         this.core = new TakeoverCore(terms.promoteAfter());
         this.task = new PacedTask(shard.name(), "the poll of the arbiter", this::step);
     }

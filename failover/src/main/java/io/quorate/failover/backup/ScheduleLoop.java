@@ -1,15 +1,15 @@
 package io.quorate.failover.backup;
 
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -114,7 +114,7 @@ final class ScheduleLoop {
 
     private void start(StoredSchedule schedule) {
         CompletableFuture<UnaryOperator<StoredSchedule>> outcome = new CompletableFuture<>();
-        Thread thread = DaemonThreads.unstarted(node.self().node() + "-backup", () -> {
+        Thread thread = node.threads().task(node.self().node() + "-backup", Stop.FINISH, () -> {
             try {
                 outcome.complete(run(schedule));
             } finally {
@@ -132,8 +132,8 @@ final class ScheduleLoop {
 
     private UnaryOperator<StoredSchedule> run(StoredSchedule schedule) {
         try (ClusterAdmin admin =
-                new ClusterAdmin(List.of(node.address()), node.settings().tls(), TIMEOUT, log::debug)) {
-            BackupResult result = ScheduledRun.run(admin.bindTo(node.cluster()), places, schedule);
+                NodeModules.admin(node, TIMEOUT, log::debug)) {
+            BackupResult result = ScheduledRun.run(admin, places, schedule);
             BackupInfo backup = result.backup();
             log.info("[{}] backup {} is written to {}", node.self().node(), backup.number(), schedule.place());
             result.warnings()

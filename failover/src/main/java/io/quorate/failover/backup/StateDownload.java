@@ -1,9 +1,9 @@
 package io.quorate.failover.backup;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
@@ -18,7 +18,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +35,7 @@ final class StateDownload implements AutoCloseable {
     private final ShardId shard;
     private final String address;
     private final LogOps.Snapshot id;
-    private final ExecutorService writer = Executors.newSingleThreadExecutor(DaemonThreads.named("backup-writer"));
+    private final ExecutorService writer;
     private CompletableFuture<Void> writing = CompletableFuture.completedFuture(null);
     /** Comes with the last record. */
     private Optional<ShippedState.Copy> copy = Optional.empty();
@@ -46,6 +45,7 @@ final class StateDownload implements AutoCloseable {
         this.shard = shard;
         this.address = address;
         this.id = id;
+this.writer = calls.threads().pool("backup-writer", 1, Stop.FINISH);
     }
 
     /** Returns nothing if the shard has no state yet. */

@@ -56,8 +56,7 @@ final class ActionRunner implements AutoCloseable {
         this.seen = seen;
         this.action = action;
         this.decision = FailoverDecision.begin(action, node.self().node(), Instant.now());
-        this.admin = new ClusterAdmin(List.of(node.address()), node.settings().tls(), TIMEOUT, this::progress)
-                .bindTo(node.cluster());
+        this.admin = NodeModules.admin(node, TIMEOUT, this::progress);
         this.calls = NodeModules.calls(admin);
         calls.sendAs(node.self());
     }

@@ -1,5 +1,6 @@
 package io.quorate.failover.execute;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
@@ -9,7 +10,6 @@ import io.quorate.failover.plan.PlannerInput;
 import io.quorate.failover.plan.ShardConfiguration;
 import io.quorate.failover.repair.ClusterRepair;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -71,7 +71,7 @@ final class AutomaticRepair {
         unfinished.retainAll(suspected);
         ClusterRepair.Targets targets = led.map(UnfinishedChanges::targets).orElse(ClusterRepair.Targets.ANY);
         if (wiped || !unfinished.isEmpty() || !node.shards().damaged().reasons().isEmpty()) {
-            worker = Optional.of(DaemonThreads.unstarted("failover repair", () -> run(wiped, unfinished, targets)));
+            worker = Optional.of(node.threads().task("failover repair", Stop.INTERRUPT, () -> run(wiped, unfinished, targets)));
             worker.get().start();
         }
     }
@@ -91,9 +91,7 @@ final class AutomaticRepair {
 
     private void run(boolean wiped, Set<ShardId> unfinished, ClusterRepair.Targets targets) {
         boolean failed = false;
-        try (ClusterAdmin admin = new ClusterAdmin(
-                        List.of(node.address()), node.settings().tls(), TIMEOUT, log::debug)
-                .bindTo(node.cluster())) {
+        try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {
             ClusterCalls calls = NodeModules.calls(admin);
             calls.sendAs(node.self());
             calls.addContacts(node.shards().addresses().addresses());
@@ -174,6 +172,6 @@ final class AutomaticRepair {
 
     synchronized void close() {
         closed = true;
-        worker.ifPresent(Thread::interrupt);
+        
     }
 }

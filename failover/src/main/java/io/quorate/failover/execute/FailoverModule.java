@@ -4,6 +4,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.execute.FailoverJson.Decision;
 import io.quorate.failover.execute.FailoverJson.History;
 import io.quorate.failover.execute.FailoverJson.Plan;
@@ -20,14 +21,12 @@ import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -85,12 +84,8 @@ public final class FailoverModule implements NodeModule {
         FailoverStore store = new FailoverStore(node);
         PlannerLoop loop = new PlannerLoop(node, health, store, counts);
         ScheduledExecutorService timer =
-                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("failover-planner"));
-        shutdown = () -> {
-            timer.shutdown();
-            loop.close();
-            store.close();
-        };
+                node.threads().timer("failover-planner", Stop.FINISH);
+        shutdown = loop::close;
         node.serve(STATUS, request -> {
             FailoverTransaction now = store.read();
             return FailoverJson.write(

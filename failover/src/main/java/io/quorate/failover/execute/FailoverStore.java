@@ -1,17 +1,15 @@
 package io.quorate.failover.execute;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -22,11 +20,11 @@ final class FailoverStore {
     private static final int MAX_WAITING = 256;
 
     private final ModuleContext node;
-    private final ThreadPoolExecutor writer = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new ArrayBlockingQueue<>(MAX_WAITING), DaemonThreads.named("failover-store"));
+    private final ThreadPoolExecutor writer;
 
     FailoverStore(ModuleContext node) {
         this.node = node;
+this.writer = node.threads().pool("failover-store", 1, MAX_WAITING, Stop.FINISH);
     }
 
     /** Reads linearizably, which a deposed leader cannot. */
@@ -68,7 +66,5 @@ final class FailoverStore {
         return transaction.ledger();
     }
 
-    void close() {
-        writer.shutdown();
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.quorate.failover.execute;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.monitor.HealthSource;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
@@ -13,7 +14,6 @@ import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
@@ -122,7 +122,7 @@ final class PlannerLoop {
         orders.stop().forEach(this::interrupt);
         for (FailoverAction action : orders.start()) {
             log.info("[{}] {}, because {}", node.self().node(), action.summary(), action.reason());
-            Thread worker = DaemonThreads.unstarted("failover " + action.subject(), () -> execute(input, action));
+            Thread worker = node.threads().task("failover " + action.subject(), Stop.FINISH, () -> execute(input, action));
             workers.put(action, worker);
             worker.start();
         }

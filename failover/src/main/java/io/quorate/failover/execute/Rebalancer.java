@@ -1,5 +1,6 @@
 package io.quorate.failover.execute;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.plan.ClusterInventory.RegisteredNode;
 import io.quorate.failover.plan.FailoverDecision;
@@ -12,7 +13,6 @@ import io.quorate.failover.plan.RebalanceOrder.Space;
 import io.quorate.failover.plan.ReplicaMove;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -68,7 +68,7 @@ final class Rebalancer {
                         && now.policy().rebalance()
                         && now.ledger().open().isEmpty());
         if (wanted.isPresent() && ordering.compareAndSet(false, true)) {
-            DaemonThreads.unstarted("failover rebalance", () -> {
+            node.threads().task("failover rebalance", Stop.FINISH, () -> {
                         try {
                             loop.rebalance(new RebalanceOrder(false, space(wanted.get(), true), Set.of()));
                         } finally {
@@ -121,8 +121,8 @@ final class Rebalancer {
         }
         Map<PeerId, Space> found = new HashMap<>();
         try (ClusterAdmin admin =
-                new ClusterAdmin(List.of(node.address()), node.settings().tls(), TIMEOUT, line -> {})) {
-            ClusterCalls calls = NodeModules.calls(admin.bindTo(node.cluster()));
+                NodeModules.admin(node, TIMEOUT, line -> {})) {
+            ClusterCalls calls = NodeModules.calls(admin);
             input.cluster().nodes().stream()
                     .filter(other -> input.health().stateOf(other.peer()) != Health.FAILED)
                     .forEach(other -> ask(calls, other).ifPresent(space -> found.put(other.peer(), space)));

@@ -1,40 +1,37 @@
 package io.quorate.failover.monitor;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.HealthEvent;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.topology.NodeId;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs events and calls listeners on a thread of its own, so that neither can delay the detector. Thread-safe. */
-final class HealthListeners implements AutoCloseable {
+final class HealthListeners  {
     private static final Logger log = LoggerFactory.getLogger(HealthListeners.class);
     private static final int MAX_WAITING_EVENTS = 16_384;
 
     private final NodeId self;
     private final List<Consumer<HealthEvent>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong dropped = new AtomicLong();
-    private final ThreadPoolExecutor thread;
+    private volatile ThreadPoolExecutor thread;
 
     HealthListeners(NodeId self) {
         this.self = self;
-        this.thread = new ThreadPoolExecutor(
-                0,
-                1,
-                1,
-                TimeUnit.MINUTES,
-                new LinkedBlockingQueue<>(MAX_WAITING_EVENTS),
-                DaemonThreads.named(self + "-health-events"),
-                (task, executor) -> dropped.incrementAndGet());
+        }
+
+/** Must be called before the first event is published. */
+void start(ThreadOwner threads) {
+thread = threads.pool(self + "-health-events", 1, MAX_WAITING_EVENTS, Stop.INTERRUPT);
+thread.setRejectedExecutionHandler((task, executor) -> dropped.incrementAndGet());
     }
 
     void add(Consumer<HealthEvent> listener) {
@@ -72,8 +69,5 @@ final class HealthListeners implements AutoCloseable {
         }
     }
 
-    @Override
-    public void close() {
-        thread.shutdownNow();
-    }
+    
 }

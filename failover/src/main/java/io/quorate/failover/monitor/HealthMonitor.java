@@ -34,7 +34,8 @@ public final class HealthMonitor implements NodeModule, HealthSource {
     public void start(ModuleContext node) {
         node.serve(HEALTH, request -> HealthJson.write(report())); // first, because it refuses a second monitor
         node.addToStatus(() -> HealthJson.write(report()));
-        MonitorLoop loop = new MonitorLoop(node, settings, listeners);
+        listeners.start(node.threads());
+MonitorLoop loop = new MonitorLoop(node, settings, listeners);
         running = Optional.of(loop);
         loop.start();
     }
@@ -43,7 +44,7 @@ public final class HealthMonitor implements NodeModule, HealthSource {
     public void stop() {
         running.ifPresent(MonitorLoop::close);
         running = Optional.empty();
-        listeners.close();
+        
     }
 
     @Override

@@ -1,12 +1,12 @@
 package io.quorate.failover.monitor;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.detector.HealthDetector;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.failover.detector.LocalSample;
 import io.quorate.failover.detector.ProbeResult;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.topology.PeerId;
@@ -60,18 +60,19 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
         this.detector = new HealthDetector(
                 self, settings, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2), clockMillis());
         this.transport = node.shards().transportOf(PROTOCOL);
-        this.poller = new NodePoller(self, transport, node.settings().tls());
+        this.poller = new NodePoller(node, transport);
         this.sampler = new NodeSampler(node);
         this.probe =
                 new FsyncProbe(node.settings().dataDirectory(), node.settings().diskReserveBytes());
-        this.loop = threads(1, self.node() + "-health");
-        this.workers = threads(2, self.node() + "-health-worker");
+        this.loop = timer(node, 1, self.node() + "-health");
+        this.workers = timer(node, 2, self.node() + "-health-worker");
     }
 
     /** Tasks that arrive after the close are dropped. */
-    private static ScheduledExecutorService threads(int count, String name) {
-        return new ScheduledThreadPoolExecutor(
-                count, DaemonThreads.named(name), new ThreadPoolExecutor.DiscardPolicy());
+    private static ScheduledExecutorService timer(ModuleContext node, int threads, String name) {
+ScheduledThreadPoolExecutor timer = node.threads().timer(name, threads, Stop.INTERRUPT);
+timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+return timer;
     }
 
     void start() {
@@ -151,7 +152,7 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
     public void close() {
         loop.shutdownNow();
         workers.shutdownNow();
-        poller.close();
+        
         try {
             workers.awaitTermination(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

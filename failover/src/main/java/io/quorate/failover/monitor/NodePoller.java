@@ -1,26 +1,24 @@
 package io.quorate.failover.monitor;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.detector.HealthDetector;
 import io.quorate.failover.detector.PollResult;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.net.ConnectionProblem;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
 import java.net.ConnectException;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Makes polls and interprets their failures. Thread-safe; never blocks. */
-final class NodePoller implements AutoCloseable {
+final class NodePoller  {
     private final PeerId self;
     private final PeerTransport transport;
     private final AdminClient admin;
@@ -28,11 +26,11 @@ final class NodePoller implements AutoCloseable {
     /** Has about one thread for each node without a monitor, because a node has one poll in progress at most. */
     private final ExecutorService greeters;
 
-    NodePoller(PeerId self, PeerTransport transport, Optional<TlsFiles> tls) {
-        this.self = self;
+    NodePoller(ModuleContext node, PeerTransport transport) {
+this.self = node.self();
         this.transport = transport;
-        this.admin = new AdminClient(tls);
-        this.greeters = Executors.newCachedThreadPool(DaemonThreads.named(self.node() + "-health-hello"));
+        this.admin = node.connector().shared();
+        this.greeters = node.threads().cachedPool(self.node() + "-health-hello", Stop.INTERRUPT);
     }
 
     /** Returns a future that always completes with a result. */
@@ -81,9 +79,5 @@ final class NodePoller implements AutoCloseable {
                 "it cannot be reached: " + ConnectionProblem.of(status, true).text());
     }
 
-    @Override
-    public void close() {
-        greeters.shutdownNow();
-        admin.close();
-    }
+    
 }

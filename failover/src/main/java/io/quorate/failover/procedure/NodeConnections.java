@@ -41,7 +41,7 @@ final class NodeConnections implements ProcedureKind.Connections, AutoCloseable 
 
     @Override
     public ClusterAdmin to(List<String> addresses, Optional<ClusterId> cluster) {
-        ClusterAdmin admin = new ClusterAdmin(addresses, node.settings().tls(), timeout, progress);
+        ClusterAdmin admin = NodeModules.admin(node, addresses, timeout, progress);
         opened.add(admin);
         cluster.ifPresent(admin::bindTo);
         setup.accept(NodeModules.calls(admin));

@@ -1,10 +1,10 @@
 package io.quorate.failover.procedure;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
@@ -47,7 +47,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
         this.id = id;
         this.kind = kind;
         this.runner = new ProcedureRunner(node.self().node().value(), this, this, this);
-        this.thread = DaemonThreads.unstarted("operation " + id, this::run);
+        this.thread = node.threads().task("operation " + id, Stop.FINISH, this::run);
     }
 
     void start() {

@@ -56,7 +56,7 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
         this.sender = new CheckpointSender(
                 node.directory().resolve("outgoing"),
                 id -> new CheckpointSender.Described(group(id).newestCheckpoint(), Bytes.EMPTY));
-        this.threads = GossipThreads.create(node.self().node().value());
+        this.threads = GossipThreads.create(node.self().node().value(), node.threads());
     }
 
     void start() {

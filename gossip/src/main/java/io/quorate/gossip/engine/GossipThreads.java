@@ -1,15 +1,11 @@
 package io.quorate.gossip.engine;
 
-import java.util.List;
-import java.util.concurrent.ArrayBlockingQueue;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * What the replicas of a node share. The queues are bounded by their users, which have a few tasks per replica and peer.
@@ -26,48 +22,32 @@ record GossipThreads(
         ExecutorService disk,
         ExecutorService readers,
         ExecutorService uploads,
-        ExecutorService downloads) {
+        ExecutorService downloads, ThreadOwner owner) {
     private static final int DISK_THREADS = 8;
     private static final int READER_THREADS = 4;
     private static final int MAX_WAITING_UPLOADS = 64;
 
-    static GossipThreads create(String node) {
+    static GossipThreads create(String node, ThreadOwner parent) {
+        ThreadOwner owner = parent.child();
         int loops = Math.max(4, Runtime.getRuntime().availableProcessors());
+        ThreadPoolExecutor uploads = owner.pool(node + "-gossip-upload", READER_THREADS, MAX_WAITING_UPLOADS, Stop.FINISH);
+        uploads.setRejectedExecutionHandler((task, pool) -> {
+            throw new RejectedExecutionException(
+                    pool.isShutdown()
+                            ? node + " is stopping"
+                            : MAX_WAITING_UPLOADS + " checkpoint requests already wait on " + node);
+        });
         return new GossipThreads(
-                Executors.newSingleThreadScheduledExecutor(daemons(node + "-gossip-timer")),
-                Executors.newFixedThreadPool(loops, daemons(node + "-gossip-loop")),
-                Executors.newFixedThreadPool(DISK_THREADS, daemons(node + "-gossip-disk")),
-                Executors.newFixedThreadPool(READER_THREADS, daemons(node + "-gossip-reader")),
-                uploads(node),
-                Executors.newCachedThreadPool(daemons(node + "-gossip-download")));
-    }
-
-    private static ExecutorService uploads(String node) {
-        return new ThreadPoolExecutor(
-                READER_THREADS,
-                READER_THREADS,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(MAX_WAITING_UPLOADS),
-                daemons(node + "-gossip-upload"),
-                (task, pool) -> {
-                    throw new RejectedExecutionException(
-                            pool.isShutdown()
-                                    ? node + " is stopping"
-                                    : MAX_WAITING_UPLOADS + " checkpoint requests already wait on " + node);
-                });
-    }
-
-    private static ThreadFactory daemons(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
+                owner.timer(node + "-gossip-timer", Stop.FINISH),
+                owner.fixedPool(node + "-gossip-loop", loops, Stop.FINISH),
+                owner.fixedPool(node + "-gossip-disk", DISK_THREADS, Stop.FINISH),
+                owner.fixedPool(node + "-gossip-reader", READER_THREADS, Stop.FINISH),
+                uploads,
+                owner.cachedPool(node + "-gossip-download", Stop.FINISH),
+                owner);
     }
 
     void shutdown() {
-        List.of(timer, loops, disk, readers, uploads, downloads).forEach(ExecutorService::shutdown);
+        owner.stop();
     }
 }

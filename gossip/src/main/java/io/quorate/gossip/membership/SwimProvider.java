@@ -1,5 +1,6 @@
 package io.quorate.gossip.membership;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -20,9 +21,9 @@ public final class SwimProvider implements MembershipProvider {
 
     @Override
     public MembershipService start(
-            ClusterId cluster, PeerId self, String address, MembershipPreset preset, PeerTransport transport) {
-        MessageSeal seal = new MessageSeal(cluster, Optional.empty());
-        SwimShell shell = new SwimShell(self, address, SwimSettings.of(preset), seal, new Streams(transport));
+            ClusterId cluster, PeerId self, String address, MembershipPreset preset, PeerTransport transport, ThreadOwner threads) {
+MessageSeal seal = new MessageSeal(cluster, Optional.empty());
+        SwimShell shell = new SwimShell(self, address, SwimSettings.of(preset), seal, new Streams(transport), threads.child());
         transport.serve(new Receiver(shell));
         shell.start();
         return shell;

@@ -1,5 +1,7 @@
 package io.quorate.gossip.membership;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimCore;
 import io.quorate.gossip.swim.SwimOutput;
 import io.quorate.gossip.swim.SwimSettings;
@@ -23,7 +25,6 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,31 +53,27 @@ final class SwimShell implements MembershipService {
     private final SwimCore core;
     private final MessageSeal seal;
     private final Link link;
-    private final Thread thread;
+    private final ThreadOwner threads;
     private final ExecutorService listenerThreads;
     private final BlockingQueue<Runnable> inbox = new ArrayBlockingQueue<>(INBOX_MESSAGES);
     private final Map<MembershipCounter, Long> counters = new ConcurrentHashMap<>();
     private final Map<MembershipListener, ListenerFeed> feeds = new HashMap<>();
     private volatile boolean closed;
 
-    SwimShell(PeerId self, String address, SwimSettings settings, MessageSeal seal, Link link) {
+    /** @param threads is stopped when this member is closed */
+SwimShell(PeerId self, String address, SwimSettings settings, MessageSeal seal, Link link, ThreadOwner threads) {
+this.threads = threads;
         this.self = self;
         this.tickMillis = settings.tickMillis();
         this.core = new SwimCore(self, address, settings, new SplittableRandom(), nowMillis());
         this.seal = seal;
         this.link = link;
-        this.thread = daemon(self.node() + "-swim", this::run);
-        this.listenerThreads = Executors.newCachedThreadPool(task -> daemon(self.node() + "-swim-listener", task));
-    }
-
-    static Thread daemon(String name, Runnable task) {
-        Thread created = new Thread(task, name);
-        created.setDaemon(true);
-        return created;
+        
+        this.listenerThreads = threads.cachedPool(self.node() + "-swim-listener", Stop.FINISH);
     }
 
     void start() {
-        thread.start();
+        threads.task(self.node() + "-swim", Stop.INTERRUPT, this::run).start();
     }
 
     /** Takes a message from the transport. If too many wait, it is lost, and a later exchange repairs that. */
@@ -215,9 +212,9 @@ final class SwimShell implements MembershipService {
             step(core::leave);
         } finally {
             closed = true;
-            thread.interrupt();
+            
             feeds.values().forEach(ListenerFeed::cancel);
-            listenerThreads.shutdown();
+            threads.stop();
             link.close();
         }
     }

@@ -1,5 +1,7 @@
 package io.quorate.gossip.membership;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -34,8 +36,9 @@ public final class UdpMembership {
             ClusterId cluster, PeerId self, String address, Bytes key, SwimSettings settings) throws IOException {
         MessageSeal seal = new MessageSeal(cluster, Optional.of(key));
         DatagramSocket socket = bind(Member.checkAddress(address));
-        SwimShell shell = new SwimShell(self, address, settings, seal, new Datagrams(socket));
-        SwimShell.daemon(self.node() + "-swim-udp", () -> listen(socket, shell)).start();
+        ThreadOwner threads = new ThreadOwner();
+SwimShell shell = new SwimShell(self, address, settings, seal, new Datagrams(socket), threads);
+        threads.task(self.node() + "-swim-udp", Stop.FINISH, () -> listen(socket, shell)).start();
         shell.start();
         return shell;
     }

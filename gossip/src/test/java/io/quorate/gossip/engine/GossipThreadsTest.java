@@ -3,6 +3,7 @@ package io.quorate.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.ThreadOwner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -12,7 +13,7 @@ class GossipThreadsTest {
 
     @Test
     void checkpointRequestsAreBoundedAndDoNotHoldUpRangeReads() throws Exception {
-        GossipThreads threads = GossipThreads.create("n1");
+        GossipThreads threads = GossipThreads.create("n1", new ThreadOwner());
         CompletableFuture<Void> slowDisk = new CompletableFuture<>();
         try {
             assertThatThrownBy(() -> IntStream.range(0, 1000)

@@ -3,6 +3,7 @@ package io.quorate.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.conflict.MemoryKeyStore;
 import io.quorate.gossip.replication.Message;
@@ -73,7 +74,7 @@ class ReplicaLoopTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final long DAY_MILLIS = 86_400_000;
 
-    private final GossipThreads threads = GossipThreads.create("a");
+    private final GossipThreads threads = GossipThreads.create("a", new ThreadOwner());
 
     @TempDir
     private Path directory;

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimMessage;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
@@ -149,8 +150,8 @@ class UdpMembershipTest {
                     @Override
                     public int messageBytes() {
                         return 1400;
-                    }
-                });
+}
+}, new ThreadOwner());
         started.add(shell);
         shell.deliver(Bytes.wrap(new byte[MessageSeal.MAX_BYTES + 1]));
         for (int i = 0; i < 2_000; i++) {

@@ -1,10 +1,11 @@
 package io.quorate.paxos.engine;
 
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.RunningClock;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -17,7 +18,8 @@ final class EngineThreads {
     private static final int MAX_LOOPS = 8;
     private static final int MAX_DOWNLOADS = 4;
 
-    private final RunningClock clock;
+    private final ThreadOwner owner;
+private final RunningClock clock;
     private final ScheduledThreadPoolExecutor timer;
     private final ExecutorService loops;
     private final ExecutorService downloads;
@@ -25,25 +27,19 @@ final class EngineThreads {
     private final WorkerPool apply;
     private final WorkerPool workers;
 
-    EngineThreads(PeerId self, long tickMillis) {
+    EngineThreads(PeerId self, long tickMillis, ThreadOwner parent) {
         clock = RunningClock.system(tickMillis, 0);
         String name = "paxos-" + self.node();
         int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
-        timer = new ScheduledThreadPoolExecutor(
-                1, WorkerPool.daemons(name + "-timer"), new ThreadPoolExecutor.DiscardPolicy());
-        loops = fixed(name + "-loop", Math.min(cores, MAX_LOOPS));
-        replicaClock = new ReplicaClock(this::now, loops);
-        downloads = fixed(name + "-download", MAX_DOWNLOADS);
-        apply = new WorkerPool(name + "-apply", cores);
-        workers = new WorkerPool(name + "-worker", Math.min(cores, MAX_LOOPS));
-    }
-
-    private static ExecutorService fixed(String name, int threads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), WorkerPool.daemons(name));
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
-    }
+        owner = parent.child();
+timer = owner.timer(name + "-timer", Stop.INTERRUPT);
+timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+loops = owner.pool(name + "-loop", Math.min(cores, MAX_LOOPS), Stop.FINISH);
+replicaClock = new ReplicaClock(this::now, loops);
+downloads = owner.pool(name + "-download", MAX_DOWNLOADS, Stop.FINISH);
+apply = new WorkerPool(owner, name + "-apply", cores);
+workers = new WorkerPool(owner, name + "-worker", Math.min(cores, MAX_LOOPS));
+}
 
     /** Returns the milliseconds since the engine started, without those in which the process was paused. */
     long now() {
@@ -106,10 +102,6 @@ final class EngineThreads {
     }
 
     void shutdown() {
-        timer.shutdownNow();
-        loops.shutdown();
-        downloads.shutdown();
-        apply.shutdown();
-        workers.shutdown();
+        owner.stop();
     }
 }

@@ -1,13 +1,12 @@
 package io.quorate.paxos.engine;
 
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /**
  * A small pool for tasks that may block. It adds a thread for each task that has run for long, so that a slow application or disk delays
@@ -21,38 +20,23 @@ final class WorkerPool implements Executor {
     private final ThreadPoolExecutor pool;
     private final Map<Thread, Long> runningSince = new ConcurrentHashMap<>();
 
-    WorkerPool(String name, int threads) {
+    WorkerPool(ThreadOwner owner, String name, int threads) {
         this.threads = threads;
-        this.pool =
-                new ThreadPoolExecutor(
-                        threads, threads, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), daemons(name)) {
-                    @Override
-                    protected void beforeExecute(Thread thread, Runnable task) {
-                        runningSince.put(thread, System.nanoTime());
-                    }
-
-                    @Override
-                    protected void afterExecute(Runnable task, Throwable failure) {
-                        runningSince.remove(Thread.currentThread());
-                    }
-                };
-        pool.allowCoreThreadTimeOut(true);
+        this.pool = owner.pool(name, threads, Stop.FINISH);
         pool.setRejectedExecutionHandler((task, closed) -> task.run());
     }
 
-    static ThreadFactory daemons(String name) {
-        AtomicInteger number = new AtomicInteger();
-        return task -> {
-            Thread thread = new Thread(task, name + "-" + number.incrementAndGet());
-            thread.setDaemon(true);
-            return thread;
-        };
-    }
-
-    /** After {@link #shutdown}, the caller runs the task, so that no future is left without an answer. */
+    /** Once the owner has stopped, the caller runs the task, so that no future is left without an answer. */
     @Override
     public void execute(Runnable task) {
-        pool.execute(task);
+        pool.execute(() -> {
+runningSince.put(Thread.currentThread(), System.nanoTime());
+try {
+task.run();
+} finally {
+runningSince.remove(Thread.currentThread());
+}
+});
     }
 
     /** Adapts the number of threads. One thread calls this every few milliseconds. */
@@ -72,7 +56,5 @@ final class WorkerPool implements Executor {
         }
     }
 
-    void shutdown() {
-        pool.shutdown();
-    }
+    
 }

@@ -1,5 +1,6 @@
 package io.quorate.paxos.storage;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.storage.StoredRecord.GroupState;
@@ -38,10 +39,10 @@ public final class AcceptorLog implements Closeable {
         public static final Limits DEFAULT = new Limits(32 << 20, 128 << 20, Duration.ofSeconds(30));
     }
 
-    private AcceptorLog(AcceptorFiles files, Limits limits) {
-        this.files = files;
+    private AcceptorLog(AcceptorFiles files, Limits limits, ThreadOwner threads) {
+this.files = files;
         this.writer = new BatchWriter(files, limits.maxQueuedBytes(), limits.timeout(), cause -> open.values()
-                .forEach(log -> log.fail(cause)));
+                .forEach(log -> log.fail(cause)), threads);
     }
 
     /**
@@ -50,19 +51,19 @@ public final class AcceptorLog implements Closeable {
      *
      * @throws AcceptorLogException if anything but the unsynced end is damaged or missing, or if the log is another node's
      */
-    public static AcceptorLog open(Path directory, ClusterId cluster, PeerId self) throws AcceptorLogException {
+    public static AcceptorLog open(Path directory, ClusterId cluster, PeerId self, ThreadOwner threads) throws AcceptorLogException {
         try {
             DurableFiles.createDirectories(directory);
         } catch (DurabilityException e) {
             throw AcceptorLogException.of(directory, e);
         }
-        return open(Directory.onDisk(directory), cluster, self, Limits.DEFAULT);
+        return open(Directory.onDisk(directory), cluster, self, Limits.DEFAULT, threads);
     }
 
     /** Opens the log in a directory that exists. */
-    public static AcceptorLog open(Directory directory, ClusterId cluster, PeerId self, Limits limits)
+    public static AcceptorLog open(Directory directory, ClusterId cluster, PeerId self, Limits limits, ThreadOwner threads)
             throws AcceptorLogException {
-        AcceptorLog log = new AcceptorLog(new AcceptorFiles(directory, cluster, self, limits.segmentBytes()), limits);
+        AcceptorLog log = new AcceptorLog(new AcceptorFiles(directory, cluster, self, limits.segmentBytes()), limits, threads);
         log.writer.start();
         return log;
     }

@@ -1,5 +1,7 @@
 package io.quorate.paxos.storage;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.storage.AcceptorLogException.Reason;
 import io.quorate.paxos.storage.StoredRecord.Encoded;
 import java.io.IOException;
@@ -35,7 +37,7 @@ final class BatchWriter {
     private final long maxQueuedBytes;
     private final Duration timeout;
     private final Consumer<AcceptorLogException> onFatal;
-    private final Thread thread = new Thread(this::run, "paxos-acceptor-log");
+    private final Thread thread;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** Includes the batch that is being written. */
@@ -102,7 +104,8 @@ final class BatchWriter {
      * @param timeout for the calls that block
      * @param onFatal hears on the writer's thread that nothing will be written any more
      */
-    BatchWriter(AcceptorFiles files, long maxQueuedBytes, Duration timeout, Consumer<AcceptorLogException> onFatal) {
+    BatchWriter(AcceptorFiles files, long maxQueuedBytes, Duration timeout, Consumer<AcceptorLogException> onFatal, ThreadOwner threads) {
+this.thread = threads.task("paxos-acceptor-log", Stop.FINISH, this::run);
         this.files = files;
         this.maxQueuedBytes = maxQueuedBytes;
         this.timeout = timeout;
@@ -110,7 +113,7 @@ final class BatchWriter {
     }
 
     void start() {
-        thread.setDaemon(true);
+        
         thread.start();
     }
 

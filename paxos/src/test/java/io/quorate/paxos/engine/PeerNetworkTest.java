@@ -2,6 +2,7 @@ package io.quorate.paxos.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.wire.Packet;
@@ -22,7 +23,7 @@ class PeerNetworkTest {
     void theLastMessagesOfAClosedLeaderLeaveBeforeTheNextPing(@TempDir Path root) throws IOException {
         Peer leader = LinkedEngines.peer(1);
         Peer follower = LinkedEngines.peer(2);
-        EngineThreads threads = new EngineThreads(leader.id(), 10);
+        EngineThreads threads = new EngineThreads(leader.id(), 10, new ThreadOwner());
         CompletableFuture<Void> backlog = new CompletableFuture<>();
         List<Packet.Item> sent = new CopyOnWriteArrayList<>();
         try (LinkedEngines nodes = new LinkedEngines(root)) {

@@ -11,6 +11,7 @@ import static io.quorate.paxos.storage.Records.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Recovered;
@@ -66,7 +67,7 @@ class AcceptorLogTest {
     }
 
     private AcceptorLog open(int segmentBytes, Duration timeout) throws IOException {
-        return AcceptorLog.open(disk, CLUSTER, SELF, new AcceptorLog.Limits(segmentBytes, QUEUE_BYTES, timeout));
+        return AcceptorLog.open(disk, CLUSTER, SELF, new AcceptorLog.Limits(segmentBytes, QUEUE_BYTES, timeout), new ThreadOwner());
     }
 
     private void restart() throws IOException {
@@ -81,7 +82,7 @@ class AcceptorLogTest {
     @Test
     void aRestartFindsTheNewestStateAndTheNewestVotesAfterTheCommittedSlot(@TempDir Path path) throws IOException {
         Path directory = path.resolve("not/there/yet");
-        try (AcceptorLog first = AcceptorLog.open(directory, CLUSTER, SELF)) {
+        try (AcceptorLog first = AcceptorLog.open(directory, CLUSTER, SELF, new ThreadOwner())) {
             GroupRecords a = first.open(A, FIRST, new Outcomes());
             a.append(1, vote(0, 1, 10));
             a.append(2, vote(1, 1, 10));
@@ -89,7 +90,7 @@ class AcceptorLogTest {
             a.append(4, state(2, -1, 0));
             a.append(5, vote(1, 2, 10));
         }
-        try (AcceptorLog second = AcceptorLog.open(directory, CLUSTER, SELF)) {
+        try (AcceptorLog second = AcceptorLog.open(directory, CLUSTER, SELF, new ThreadOwner())) {
             assertThat(second.holds(A)).isTrue();
             assertThat(second.holds(B)).isFalse();
             assertThat(second.open(A, FIRST, new Outcomes()).recover(7))
@@ -253,7 +254,7 @@ class AcceptorLogTest {
         log.close();
         AcceptorFiles files = new AcceptorFiles(disk, CLUSTER, SELF, SEGMENT_BYTES);
         CompletableFuture<AcceptorLogException> ended = new CompletableFuture<>();
-        BatchWriter writer = new BatchWriter(files, QUEUE_BYTES, Duration.ofMillis(50), ended::complete);
+        BatchWriter writer = new BatchWriter(files, QUEUE_BYTES, Duration.ofMillis(50), ended::complete, new ThreadOwner());
         writer.start();
         Optional<StoredRecord.Encoded> record =
                 Optional.of(StoredRecord.of(A, FIRST).encode());

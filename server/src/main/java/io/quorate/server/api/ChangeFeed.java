@@ -1,7 +1,8 @@
 package io.quorate.server.api;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.rpc.Attempts;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.node.ChangeReader;
 import io.quorate.statemachine.service.AdminException;
@@ -15,10 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
@@ -31,8 +29,8 @@ final class ChangeFeed {
     private final ChangeReader reader;
     private final boolean isKv;
     private final BiConsumer<ChangeFeed, ChangePage> cachedListener;
-    private final ExecutorService live = thread();
-    private final ExecutorService lagging = thread();
+    private final ExecutorService live;
+    private final ExecutorService lagging;
 
     /** The cached pages by their ends. */
     private final ConcurrentNavigableMap<ChangePosition, ChangePage> pages = new ConcurrentSkipListMap<>();
@@ -45,15 +43,12 @@ final class ChangeFeed {
     private record Read(Optional<ChangePosition> after, boolean waits) {}
 
     /** @param cachedListener is told of each page that stays until it is {@linkplain #evict evicted} */
-    ChangeFeed(ChangeReader reader, boolean isKv, BiConsumer<ChangeFeed, ChangePage> cachedListener) {
+    ChangeFeed(ChangeReader reader, boolean isKv, BiConsumer<ChangeFeed, ChangePage> cachedListener, ThreadOwner threads) {
         this.reader = reader;
         this.isKv = isKv;
         this.cachedListener = cachedListener;
-    }
-
-    private static ExecutorService thread() {
-        return new ThreadPoolExecutor(
-                0, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("http-changes"));
+this.live = threads.pool("http-changes", 1, Stop.INTERRUPT);
+this.lagging = threads.pool("http-changes", 1, Stop.INTERRUPT);
     }
 
     /** Returns where a watcher starts, once the shard has confirmed that it can be read from there. */

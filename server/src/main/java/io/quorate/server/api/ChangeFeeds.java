@@ -1,7 +1,8 @@
 package io.quorate.server.api;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.server.http.HttpProblem;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ChangeReader;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -15,7 +16,6 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
 /** The feeds that have watchers on this node, and the limit on the pages that they cache together. Thread-safe. */
@@ -28,9 +28,10 @@ final class ChangeFeeds implements AutoCloseable {
     private record Cached(ChangeFeed feed, ChangePage page) {}
 
     private final Supplier<ClusterAdmin> connect;
+private final ThreadOwner threads;
 
     /** Its queue holds at most one task for each watcher. */
-    private final ExecutorService senders = Executors.newFixedThreadPool(2, DaemonThreads.named("http-watchers"));
+    private final ExecutorService senders;
 
     // Guarded by this.
     private final Map<Source, ChangeFeed> feeds = new HashMap<>();
@@ -39,8 +40,10 @@ final class ChangeFeeds implements AutoCloseable {
     private long cachedBytes;
     private Optional<ClusterAdmin> admin = Optional.empty();
 
-    ChangeFeeds(Supplier<ClusterAdmin> connect) {
-        this.connect = connect;
+    ChangeFeeds(Supplier<ClusterAdmin> connect, ThreadOwner threads) {
+this.connect = connect;
+this.threads = threads;
+this.senders = threads.fixedPool("http-watchers", 2, Stop.FINISH);
     }
 
     Executor senders() {
@@ -62,7 +65,7 @@ final class ChangeFeeds implements AutoCloseable {
                 absent -> new ChangeFeed(
                         new ChangeReader(admin.orElseThrow(), shard, slot),
                         shard.application().equals(KvApplication.NAME),
-                        this::cached));
+                        this::cached, threads));
         watchers.merge(feed, 1, Integer::sum);
         return feed;
     }

@@ -1,5 +1,7 @@
 package io.quorate.server.api;
 
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
@@ -10,7 +12,6 @@ import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -32,8 +33,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.SynchronousQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -49,8 +48,7 @@ final class ClusterGateway implements AutoCloseable {
     private final TopologySurvey survey;
     private final ChangeFeeds changes;
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
-    private final ExecutorService lookups = new ThreadPoolExecutor(
-            0, MAX_LOOKUPS, 30, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("http-lookup"));
+    private final ExecutorService lookups;
     /** The handles of the newest client. Changed only under this object's lock. */
     private final Map<ShardId, ShardTarget> targets = new ConcurrentHashMap<>();
 
@@ -63,10 +61,13 @@ final class ClusterGateway implements AutoCloseable {
     ClusterGateway(ModuleContext node) {
         this.node = node;
         this.survey = new TopologySurvey(node);
-        this.changes = new ChangeFeeds(() -> new ClusterAdmin(
-                        List.copyOf(survey.addresses()), node.settings().tls(), KEY_TIMEOUT, progress -> {})
-                .bindTo(node.cluster()));
-    }
+        this.changes = new ChangeFeeds(() -> openAdmin(KEY_TIMEOUT), node.threads());
+this.lookups = node.threads().pool("http-lookup", MAX_LOOKUPS, 0, Stop.INTERRUPT);
+}
+
+private ClusterAdmin openAdmin(Duration timeout) {
+return NodeModules.admin(node, List.copyOf(survey.addresses()), timeout, progress -> {}).bindTo(node.cluster());
+}
 
     static HttpProblem notServing() {
         return new HttpProblem(
@@ -112,10 +113,9 @@ final class ClusterGateway implements AutoCloseable {
 
     /** Each workflow has its own admin, which tracks whether that workflow may have changed something. */
     private <T> T run(Duration timeout, boolean changes, Function<ClusterAdmin, T> workflow) {
-        ClusterAdmin admin = new ClusterAdmin(
-                List.copyOf(survey.addresses()), node.settings().tls(), timeout, progress -> {});
+        ClusterAdmin admin = openAdmin(timeout);
         try (admin) {
-            return workflow.apply(admin.bindTo(node.cluster()));
+            return workflow.apply(admin);
         } catch (AdminException e) {
             throw ApiErrors.of(e, changes && OperationFailure.mayHaveChanged(e, admin.mayHaveChanged()));
         }
@@ -196,7 +196,7 @@ final class ClusterGateway implements AutoCloseable {
     public synchronized void close() {
         closed = true;
         targets.clear();
-        lookups.shutdownNow();
+        
         changes.close();
         survey.close();
         clients.forEach(QuorateClient::close);

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
@@ -16,7 +17,6 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.membership.MemberState;
@@ -32,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -53,7 +52,7 @@ final class TopologySurvey implements AutoCloseable {
     private final ModuleContext node;
     private final ClusterCalls calls;
     /** At most one thread for each node, and one for the planner. */
-    private final ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("http-survey"));
+    private final ExecutorService threads;
 
     private final AtomicBoolean invalid = new AtomicBoolean(true);
     private volatile Set<String> discovered = Set.of();
@@ -64,7 +63,7 @@ final class TopologySurvey implements AutoCloseable {
 
     // Guarded by this.
     private final Map<String, RepeatedCall<NodeStatus>> polls = new HashMap<>();
-    private final RepeatedCall<PlannerReport> planner = new RepeatedCall<>(threads, System::nanoTime);
+    private final RepeatedCall<PlannerReport> planner;
     private Optional<MetadataCopy> metadata = Optional.empty();
     private List<FailoverDecision> history = List.of();
     private List<OperationStatus> operations = List.of();
@@ -76,8 +75,9 @@ final class TopologySurvey implements AutoCloseable {
 
     TopologySurvey(ModuleContext node) {
         this.node = node;
-        this.calls = new ClusterCalls(
-                List.of(node.address()), node.settings().tls(), ClusterCalls.STEP, ClusterCalls.STEP, progress -> {});
+        this.calls = node.connector().open(List.of(node.address()), ClusterCalls.STEP, progress -> {});
+this.threads = calls.threads().cachedPool("http-survey", Stop.INTERRUPT);
+this.planner = new RepeatedCall<>(threads, System::nanoTime);
         calls.binding().bind(node.cluster());
     }
 
@@ -222,7 +222,7 @@ final class TopologySurvey implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.shutdownNow();
+        
         calls.close();
     }
 }

@@ -1,5 +1,8 @@
 package io.quorate.server.metrics;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
+import java.util.concurrent.ThreadFactory;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.Sampling;
@@ -8,7 +11,6 @@ import io.prometheus.client.Collector.MetricFamilySamples;
 import io.prometheus.client.GaugeMetricFamily;
 import io.quorate.statemachine.cluster.status.BuildInfo;
 import io.quorate.statemachine.cluster.status.NodeUsage;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.metrics.MetricName;
 import io.quorate.statemachine.metrics.RecentSnapshot;
@@ -43,13 +45,15 @@ public final class UsageMetrics implements NodeModule {
     private static final long WAIT_MILLIS = 50;
 
     private final Path dataDirectory;
+private final ThreadFactory measurers;
     private final String version = readVersion();
     private final long startNanos = System.nanoTime();
     private final AtomicBoolean measuring = new AtomicBoolean();
     private volatile long dueNanos = startNanos;
     private volatile Optional<DataSize> size = Optional.empty();
 
-    public UsageMetrics(Path dataDirectory) {
+    public UsageMetrics(Path dataDirectory, ThreadOwner threads) {
+this.measurers = threads.tasks("data-size", Stop.FINISH);
         this.dataDirectory = dataDirectory;
     }
 
@@ -100,7 +104,7 @@ public final class UsageMetrics implements NodeModule {
 
     private Optional<DataSize> size() {
         if (System.nanoTime() - dueNanos >= 0 && measuring.compareAndSet(false, true)) {
-            Thread worker = DaemonThreads.named("data-size").newThread(this::measure);
+            Thread worker = measurers.newThread(this::measure);
             worker.start();
             try {
                 worker.join(WAIT_MILLIS);

@@ -3,6 +3,7 @@ package io.quorate.statemachine.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.tests.cluster.InProcessCluster;
@@ -99,7 +100,7 @@ class ArchiveOutageTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
-            Archiver archiver = new Archiver(slotOf(leader), place -> remote, new Backoff(1, 1000), 7);
+            Archiver archiver = new Archiver(slotOf(leader), place -> remote, new Backoff(1, 1000), 7, new ThreadOwner());
             archiver.start();
             try {
                 Lsn before = append(leader);
@@ -133,7 +134,7 @@ class ArchiveOutageTest {
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
             Archiver archiver =
-                    new Archiver(slotOf(leader), name -> new DirectoryArchiveStore(place), new Backoff(1, 1000), 7);
+                    new Archiver(slotOf(leader), name -> new DirectoryArchiveStore(place), new Backoff(1, 1000), 7, new ThreadOwner());
             archiver.start();
             try {
                 awaitConfirmed(leader, append(leader));

@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.engine.PaxosProvider;
 import io.quorate.paxos.wire.Packet;
@@ -61,7 +62,12 @@ public final class PartitionedPaxos implements EngineProvider {
         }
 
         @Override
-        public Path directory() {
+public ThreadOwner threads() {
+return real.threads();
+}
+
+@Override
+public Path directory() {
             return real.directory();
         }
 

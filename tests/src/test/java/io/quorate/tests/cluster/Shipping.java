@@ -1,5 +1,6 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.ship.StandbyShippers;
@@ -36,7 +37,7 @@ final class Shipping implements AutoCloseable {
 
     private StandbyShippers shippers(String node) {
         return shippers.computeIfAbsent(
-                node, name -> new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new Random(name.hashCode())));
+                node, name -> new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new Random(name.hashCode()), new ThreadOwner()));
     }
 
     /** As the node knows that leads. */

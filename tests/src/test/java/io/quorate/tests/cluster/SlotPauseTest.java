@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.ship.StandbyShippers;
@@ -41,7 +42,7 @@ class SlotPauseTest extends StandbyPair {
     }
 
     private static StandbyShippers senders() {
-        return new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new Random(1));
+        return new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new Random(1), new ThreadOwner());
     }
 
     private void create(String target) {

@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.HostConfig;
@@ -51,7 +52,8 @@ final class StripedCluster implements AutoCloseable {
     final ShardDescriptor shard;
     private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
     private final GrpcChunkNodes chunks = new GrpcChunkNodes(this::cluster, () -> hosts, Optional.empty());
-    private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
+    private final ThreadOwner threads = new ThreadOwner();
+private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
     private final Map<Operation, Consumer<ChunkRequest>> before = new ConcurrentHashMap<>();
     private final AtomicLong nanos = new AtomicLong();
 
@@ -142,7 +144,7 @@ final class StripedCluster implements AutoCloseable {
         pass(minutes);
         for (HostedShard member : members()) {
             StripeKeeper keeper = keepers.computeIfAbsent(
-                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> {}, nanos::get));
+                    member, own -> new StripeKeeper(new Watched(), () -> List.of(own), () -> {}, nanos::get, threads));
             keeper.keep();
             keeper.check();
         }
@@ -176,7 +178,7 @@ final class StripedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        keepers.values().forEach(StripeKeeper::close);
+        threads.stop();
         try (chunks) {
             nodes.close();
         }

@@ -34,6 +34,11 @@ public interface EngineContext {
 
     PeerTransport transport();
 
+    /** Returns the owner of which the engine takes a {@linkplain ThreadOwner#child child}. A context without a node has none to share. */
+    default ThreadOwner threads() {
+        return new ThreadOwner();
+    }
+
     /**
      * Creates the replica that a group drives. The engine calls this once each time it opens a group, and then calls {@link
      * GroupListener#restore} before anything else. The node may query the group from this call on.

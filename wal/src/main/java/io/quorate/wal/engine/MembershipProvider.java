@@ -10,7 +10,12 @@ public interface MembershipProvider {
     /** Returns the name of the protocol's streams, which no engine may have. */
     String name();
 
-    /** Starts a member without seeds. Does not wait for the network. */
+    /** Starts a member without seeds. Does not wait for the network. The member takes a child of {@code threads}. */
     MembershipService start(
-            ClusterId cluster, PeerId self, String address, MembershipPreset preset, PeerTransport transport);
+            ClusterId cluster,
+            PeerId self,
+            String address,
+            MembershipPreset preset,
+            PeerTransport transport,
+            ThreadOwner threads);
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.util.List;
@@ -23,6 +24,7 @@ public final class QuorateClient implements AutoCloseable {
 
     private final ClientLoop loop;
     private final ClientThreads threads;
+private final ThreadOwner workers = new ThreadOwner();
     /** Whether the threads are its own. */
     private final boolean alone;
 
@@ -102,7 +104,11 @@ public final class QuorateClient implements AutoCloseable {
         return loop.binding().cluster();
     }
 
-    /** Whether {@link #close} was called. */
+    ThreadOwner workers() {
+return workers;
+}
+
+/** Whether {@link #close} was called. */
     public synchronized boolean isClosed() {
         return closed;
     }
@@ -142,6 +148,7 @@ public final class QuorateClient implements AutoCloseable {
     /** After {@link #beginClosing}. */
     void endClosing(long deadlineNanos) {
         loop.endClosing(deadlineNanos);
+workers.stop();
         threads.remove(this);
         if (alone) {
             threads.close();

@@ -19,7 +19,7 @@ public final class ParallelSteps {
     private ParallelSteps() {}
 
     /** Stops starting steps after the first failure, and throws it. No step still runs when this call ends, even after an interrupt. */
-    public static void run(String name, int threads, List<Step> steps) throws IOException {
+    public static void run(ThreadFactory factory, int threads, List<Step> steps) throws IOException {
         Queue<Step> waiting = new ConcurrentLinkedQueue<>(steps);
         AtomicReference<Throwable> failure = new AtomicReference<>();
         Runnable worker = () -> {
@@ -32,7 +32,7 @@ public final class ParallelSteps {
                 waiting.clear();
             }
         };
-        ThreadFactory factory = DaemonThreads.named(name);
+        
         List<CompletableFuture<Void>> others = Stream.generate(() -> CompletableFuture.runAsync(
                         worker, task -> factory.newThread(task).start()))
                 .limit(Math.max(0, Math.min(threads, steps.size()) - 1))

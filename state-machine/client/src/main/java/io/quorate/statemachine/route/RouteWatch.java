@@ -1,10 +1,14 @@
 package io.quorate.statemachine.route;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.statemachine.client.ClientWorkers;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
@@ -20,10 +24,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -60,10 +60,11 @@ final class RouteWatch {
 
     private final QuorateClient client;
     private final Bytes query;
-    private final ScheduledExecutorService looking =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("quorate-route"));
-    private final ExecutorService woken = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("quorate-routed"));
+    
+// Set by start, so that a route that cannot be opened leaves nothing with the client.
+private volatile ScheduledThreadPoolExecutor looking;
+    private volatile ThreadPoolExecutor woken;
+
 
     private volatile Known known = new Known(Optional.empty(), 0);
     /** Guarded by this. */
@@ -74,19 +75,24 @@ final class RouteWatch {
     RouteWatch(QuorateClient client, String name) {
         this.client = client;
         this.query = KvQuery.get(Bytes.utf8(RouteJson.PREFIX + name)).encode();
-    }
+}
 
-    /** Begins to look by itself. */
-    void start() {
+/** Begins to look by itself. */
+void start() {
+ThreadOwner threads = ClientWorkers.of(client).child();
+looking = threads.timer("quorate-route", Stop.FINISH);
+woken = threads.pool("quorate-routed", 1, Stop.FINISH);
+// Requests that wait when the client is closed still get their answers.
+looking.setExecuteExistingDelayedTasksAfterShutdownPolicy(true);
+woken.setRejectedExecutionHandler((task, stopped) -> task.run());
         WeakReference<RouteWatch> self = new WeakReference<>(this);
-        ScheduledExecutorService thread = looking;
-        PeriodicWork.start(
-                thread,
+        
+PeriodicWork.start(looking,
                 "the look at a route",
                 () -> {
                     RouteWatch watch = self.get();
-                    if (watch == null || watch.client.isClosed()) {
-                        thread.shutdown();
+                    if (watch == null) {
+threads.stop();
                     } else {
                         watch.tryToLook();
                     }
@@ -109,19 +115,27 @@ final class RouteWatch {
         Waiter waiter = new Waiter(version, bytes, deadlineNanos, new CompletableFuture<>());
         synchronized (this) {
             boolean full = waiters.size() >= MOST_WAITING || waitingBytes + bytes > MOST_WAITING_BYTES;
-            if (known.version() != version || full || client.isClosed()) {
+            if (known.version() != version || full || client.isClosed() || waiters.isEmpty() && !scheduleLook()) {
                 return CompletableFuture.completedFuture(known);
             }
             waiters.add(waiter);
             waitingBytes += bytes;
-            if (waiters.size() == 1) {
-                looking.schedule(this::serve, BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
-            }
+            
         }
         return waiter.next();
     }
 
-    private void serve() {
+    /** Returns false if the client has been closed. */
+private boolean scheduleLook() {
+try {
+looking.schedule(this::serve, BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
+return true;
+} catch (RejectedExecutionException closed) {
+return false;
+}
+}
+
+private void serve() {
         tryToLook();
         List<Waiter> done = new ArrayList<>();
         synchronized (this) {
@@ -134,9 +148,11 @@ final class RouteWatch {
                 }
             }
             waiters.removeAll(done);
-            if (!waiters.isEmpty()) {
-                looking.schedule(this::serve, BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
-            }
+            if (!waiters.isEmpty() && !scheduleLook()) {
+done.addAll(waiters);
+waiters.clear();
+waitingBytes = 0;
+}
         }
         Known now = known;
         done.forEach(waiter -> woken.execute(() -> waiter.next().complete(now)));

@@ -28,16 +28,16 @@ class ParallelStepsTest {
                     .join());
         };
 
-        assertThatThrownBy(() -> ParallelSteps.run("test", 2, List.of(failing, slow)))
+        assertThatThrownBy(() -> ParallelSteps.run(Thread::new, 2, List.of(failing, slow)))
                 .isSameAs(failure);
         assertThat(done).hasValue(1);
     }
 
     @Test
     void eachStepRunsOnce() throws IOException {
-        ParallelSteps.run("test", 2, List.of());
+        ParallelSteps.run(Thread::new, 2, List.of());
         ParallelSteps.run(
-                "test", 2, List.of(() -> done.addAndGet(1), () -> done.addAndGet(10), () -> done.addAndGet(100)));
+                Thread::new, 2, List.of(() -> done.addAndGet(1), () -> done.addAndGet(10), () -> done.addAndGet(100)));
         assertThat(done).hasValue(111);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
@@ -57,10 +58,10 @@ public final class ArchiveReading {
      * @param preloads applies a request; empty if its shard is not being preloaded
      */
     public ArchiveReading(
-            Order order, Supplier<ArchiveStore> store, Function<ShipRequest, Optional<ShipAnswer>> preloads) {
-        this.order = order;
+            Order order, Supplier<ArchiveStore> store, Function<ShipRequest, Optional<ShipAnswer>> preloads, ThreadOwner threads) {
+this.order = order;
         this.task = new FutureTask<>(() -> read(store, preloads));
-        DaemonThreads.named("restore-" + order.shard()).newThread(task).start();
+        threads.tasks("restore-" + order.shard(), Stop.FINISH).newThread(task).start();
     }
 
     private Stage read(Supplier<ArchiveStore> store, Function<ShipRequest, Optional<ShipAnswer>> preloads)

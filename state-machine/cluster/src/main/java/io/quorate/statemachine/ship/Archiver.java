@@ -1,5 +1,6 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
@@ -64,8 +65,8 @@ final class Archiver extends RetryingSender {
     /** Whether an earlier sender of this slot has archived something; looked up once, where the archive is empty. */
     private Optional<Boolean> begun = Optional.empty();
 
-    Archiver(SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed) {
-        super(source, ShardShipping.Receiver.ARCHIVE, backoff, seed);
+    Archiver(SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed, ThreadOwner threads) {
+        super(source, ShardShipping.Receiver.ARCHIVE, backoff, seed, threads);
         this.target = ArchiveTarget.parse(source.target());
         this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());
         this.stores = stores;

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.retry.Backoff;
@@ -17,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tells a standby that nothing more is sent to it, so that it does not take the silence for the end of its primary. Tries for more than a minute, in a
- * thread of its own, and then gives up.
+ * thread of its own, and gives up then, or when its node closes.
  */
 final class Farewell implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(Farewell.class);
@@ -42,8 +43,8 @@ final class Farewell implements Runnable {
         this.greeting = source.greeting(target);
     }
 
-    void start() {
-        DaemonThreads.unstarted("farewell-" + name, this).start();
+    void start(ThreadOwner threads) {
+threads.task("farewell-" + name, Stop.INTERRUPT, this).start();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.RejectReason;
@@ -31,11 +32,11 @@ final class PromotionWatch implements Runnable, SlotSender {
     private final Thread thread;
     private volatile boolean closed;
 
-    PromotionWatch(SlotSource source, Function<String, StandbyLink> connect) {
-        this.source = source;
+    PromotionWatch(SlotSource source, Function<String, StandbyLink> connect, ThreadOwner threads) {
+this.source = source;
         this.target = ShipTarget.parse(source.target());
         this.connect = connect;
-        this.thread = DaemonThreads.unstarted("watch-" + source.name(), this);
+        this.thread = threads.task("watch-" + source.name(), Stop.FINISH, this);
     }
 
     /** A standby that went on by itself has taken this shard's place: what is written here from now on would be lost. */

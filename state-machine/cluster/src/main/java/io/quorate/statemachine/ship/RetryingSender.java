@@ -1,6 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.wal.retry.Backoff;
@@ -24,14 +25,14 @@ abstract class RetryingSender implements Runnable, SlotSender {
     /** Since the target last took something. */
     int failures;
 
-    RetryingSender(SlotSource source, ShardShipping.Receiver receiver, Backoff backoff, long seed) {
+    RetryingSender(SlotSource source, ShardShipping.Receiver receiver, Backoff backoff, long seed, ThreadOwner threads) {
         boolean archives = receiver == ShardShipping.Receiver.ARCHIVE;
         this.source = source;
         this.receiver = receiver;
         this.backoff = backoff;
         this.random = new SplittableRandom(seed);
         this.problem = Optional.of(archives ? "not opened yet" : "not connected yet");
-        this.thread = DaemonThreads.unstarted((archives ? "archive-" : "ship-") + source.name(), this);
+        this.thread = threads.task((archives ? "archive-" : "ship-") + source.name(), Stop.FINISH, this);
     }
 
     abstract ShipProgress progress();

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardId;
@@ -38,6 +39,7 @@ final class StandbyShipper extends RetryingSender {
     static final int MOST_COUNTED_WHERE_GREETED = 5;
 
     private final ShipTarget target;
+private final ThreadOwner threads;
     private final Function<String, StandbyLink> connect;
     private final StandbyShippers.Introductions introductions;
     private final StandbyNews news;
@@ -68,8 +70,9 @@ final class StandbyShipper extends RetryingSender {
             Function<String, StandbyLink> connect,
             StandbyShippers.Introductions introductions,
             Backoff backoff,
-            long seed) {
-        super(source, ShardShipping.Receiver.STANDBY, backoff, seed);
+            long seed, ThreadOwner threads) {
+        super(source, ShardShipping.Receiver.STANDBY, backoff, seed, threads);
+this.threads = threads;
         this.target = ShipTarget.parse(source.target());
         this.fit = new BatchFit(target.batching());
         this.connect = connect;
@@ -388,6 +391,6 @@ final class StandbyShipper extends RetryingSender {
     @Override
     public void dismiss() {
         close();
-        new Farewell(source, target, connect, backoff, random.nextLong()).start();
+        new Farewell(source, target, connect, backoff, random.nextLong()).start(threads);
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.SlotStatus;
@@ -37,6 +38,7 @@ public final class StandbyShippers implements AutoCloseable {
     private final Function<String, StandbyLink> connect;
     private final ShippingConfig config;
     private final RandomGenerator random;
+private final ThreadOwner threads;
     private final Map<Key, SlotSender> running = new HashMap<>();
     private boolean closed;
     private volatile Introductions introductions = (primary, slot, target, ask) -> {};
@@ -51,7 +53,8 @@ public final class StandbyShippers implements AutoCloseable {
      * @param tls for connections to standbys, which take the certificates of this cluster
      * @param config for everything else outside of it
      */
-    public StandbyShippers(Optional<TlsFiles> tls, ShippingConfig config, RandomGenerator random) {
+    public StandbyShippers(Optional<TlsFiles> tls, ShippingConfig config, RandomGenerator random, ThreadOwner threads) {
+this.threads = threads;
         this.config = config;
         Function<String, StandbyLink> http = config.http()
                 .map(HttpStandbyLink::connector)
@@ -166,11 +169,11 @@ public final class StandbyShippers implements AutoCloseable {
     private SlotSender begin(SlotSource source, Slot.Condition condition) {
         SlotSender sender;
         if (ArchiveTarget.isOne(source.target())) {
-            sender = new Archiver(source, config.archives(), BACKOFF, random.nextLong());
+            sender = new Archiver(source, config.archives(), BACKOFF, random.nextLong(), threads);
         } else if (condition == Slot.Condition.ACTIVE) {
-            sender = new StandbyShipper(source, connect, introductions, BACKOFF, random.nextLong());
+            sender = new StandbyShipper(source, connect, introductions, BACKOFF, random.nextLong(), threads);
         } else {
-            sender = new PromotionWatch(source, connect);
+            sender = new PromotionWatch(source, connect, threads);
         }
         sender.start();
         return sender;

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.lineage.Family.Promotion;
@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
@@ -82,7 +81,7 @@ public final class LineageKeeper implements AutoCloseable {
         this.store = new LineageStore(directory);
         store.load();
         this.threads =
-                Executors.newCachedThreadPool(DaemonThreads.named(self.id().node() + "-lineage"));
+                host.executors().threads().cachedPool(self.id().node() + "-lineage", Stop.INTERRUPT);
         this.local = new LocalFamilies(cluster, self.address(), host, store);
         this.partners = new PartnerCalls(cluster, store, connect, threads);
         this.notes = new FamilyNotes(cluster, store, local);

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.app.ShardListener;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -21,14 +21,15 @@ final class ListenerModule implements NodeModule {
     private final ShardId shard;
     private final String name;
     private final ListenerQueue queue;
-    private final Thread thread;
+    private final NodeId self;
+private Thread thread;
     private Optional<ShardHost> host = Optional.empty();
 
     ListenerModule(NodeId node, ShardId shard, ShardListener listener) {
         this.shard = Objects.requireNonNull(shard, "shard");
         this.name = node + "/" + shard;
         this.queue = new ListenerQueue(Objects.requireNonNull(listener, "listener"));
-        this.thread = DaemonThreads.unstarted(node + "-listener-" + shard, this::deliver);
+        this.self = node;
     }
 
     @Override
@@ -40,7 +41,8 @@ final class ListenerModule implements NodeModule {
             throw new IllegalArgumentException("shard " + shard
                     + " is a gossip shard without a leader or a total order; a listener needs Raft or Paxos");
         }
-        host = Optional.of(node.shards());
+        thread = node.threads().task(self + "-listener-" + shard, Stop.FINISH, this::deliver);
+host = Optional.of(node.shards());
         node.shards().listenersOf(shard).add(queue);
         thread.start();
     }
@@ -66,7 +68,7 @@ final class ListenerModule implements NodeModule {
     public void stop() {
         host.ifPresent(shards -> shards.listenersOf(shard).remove(queue));
         queue.close();
-        if (Thread.currentThread() == thread) {
+        if (host.isEmpty() || Thread.currentThread() == thread) {
             return;
         }
         try {

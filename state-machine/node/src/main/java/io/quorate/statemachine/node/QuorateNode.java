@@ -1,5 +1,8 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ShardListener;
@@ -14,7 +17,6 @@ import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
@@ -85,7 +87,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -107,7 +108,15 @@ public final class QuorateNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final String run = UUID.randomUUID().toString();
-    private final AccessControl access;
+    
+/** Owns all threads of the node but those of its host, which come and go with that. */
+private final ThreadOwner threads = new ThreadOwner();
+
+/** Owns the modules and the node's own background work, which stop before the host closes. */
+private final ThreadOwner duties = threads.child();
+
+private final AdminConnector connector;
+private final AccessControl access;
     private final NodeDirectory directory;
     private final NodeChunks chunks;
     private final GrpcChunkNodes chunkNodes;
@@ -117,7 +126,7 @@ public final class QuorateNode implements AutoCloseable {
     private final ModuleHost modules;
     private final SalvageReports salvage;
     private final EndedArchives endedArchives;
-    private final AdminClient nodes;
+    
     private final ShardReconciler reconciler;
     private final AddressRecords addressRecords = new AddressRecords();
     private final StandingWatch standing;
@@ -247,16 +256,17 @@ public final class QuorateNode implements AutoCloseable {
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         Optional<ClaimFile> claim = resumeClaim(directory);
         this.extras = extras;
+this.connector = new AdminConnector(config.tls(), threads);
         this.bootstrap =
-                extras.bootstrap().map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), config.tls()));
-        this.client = new EmbeddedClient(this, config, bootstrap);
+                extras.bootstrap().map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, duties));
+this.client = new EmbeddedClient(this, config, bootstrap);
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
-        ChunkHosts chunkHosts = new ChunkHosts(config.address(), config.tls(), this::addressOf);
+        ChunkHosts chunkHosts = new ChunkHosts(config.address(), connector, this::addressOf);
         this.chunkNodes = new GrpcChunkNodes(() -> identity().cluster().orElseThrow(), chunkHosts, config.tls());
         this.losses =
-                new LossReports(directory.path(), config.tls(), () -> identity().cluster(), this::contacts);
-        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record);
-        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom());
+                new LossReports(directory.path(), connector, () -> identity().cluster(), this::contacts);
+        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record, duties);
+        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), duties);
         this.operations = new NodeOperations(
                 new Self(),
                 config.applications(),
@@ -265,28 +275,27 @@ public final class QuorateNode implements AutoCloseable {
                 access);
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
-        this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), config.tls());
-        new ProtectionLapses(new Self()).addTo(operations);
-        this.claims = new NodeClaims(config.node(), extras.bootstrap(), config.tls());
+        this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), connector);
+new ProtectionLapses(new Self()).addTo(operations);
+        this.claims = new NodeClaims(config.node(), extras.bootstrap(), connector, duties);
         this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
         claimed.addTo(operations);
         new LossOperations(new Self(), losses::unsent).addTo(operations);
-        this.endedArchives = new EndedArchives(config.address(), config.tls());
+        this.endedArchives = new EndedArchives(config.address(), connector);
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
-                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()),
-                losses);
-        modules.attach(new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon)));
+                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()), losses, duties, connector);
+        modules.attach(new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon, duties)));
         modules.attach(new RecoveryOperations(chunks));
         modules.attach(new RepairModule(setAside, config.seeds()));
-        this.nodes = new AdminClient(config.tls());
+        AdminClient nodes = connector.shared();
         nodes.sendAs(identity().peer());
-        this.reconciler = new ShardReconciler(nodes);
-        this.standing = new StandingWatch(identity().peer(), config.address(), run, config.tls(), System::nanoTime);
+        this.reconciler = new ShardReconciler(nodes, duties);
+        this.standing = new StandingWatch(identity().peer(), config.address(), run, connector, System::nanoTime);
         this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
         this.background =
-                Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(config.node() + "-reconciler"));
+                duties.timer(config.node() + "-reconciler", Stop.INTERRUPT);
         try {
             open();
         } catch (IOException | RuntimeException e) {
@@ -730,11 +739,21 @@ public final class QuorateNode implements AutoCloseable {
         members.close();
         background.shutdownNow();
         takeover.ifPresent(StandbyTakeover::close);
-        keeper.close();
-        nodes.close();
-        claims.close();
+        
         shippers.close();
+        duties.stop();
         lineage.ifPresent(LineageKeeper::close);
+        try (own; directory) {
+try (connector) {
+closeHost();
+} finally {
+// The threads are awaited without a lock, and before another process may open the directory.
+threads.stopAndAwait().forEach(name -> log.warn("[{}] thread {} is still running after the close", config.node(), name));
+}
+}
+}
+
+    private void closeHost() throws IOException {
         synchronized (ending) {
             closed = true;
             RatisShardHost served = host;
@@ -759,14 +778,8 @@ public final class QuorateNode implements AutoCloseable {
             late = host;
         }
         lineage.ifPresent(LineageKeeper::close);
-        try {
-            if (late != null && late != before) {
-                late.close();
-            }
-        } finally {
-            try (own) {
-                directory.close();
-            }
-        }
+        if (late != null && late != before) {
+late.close();
+}
     }
 }

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
@@ -20,9 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -52,13 +50,7 @@ final class RepairModule implements NodeModule {
     @Override
     public void start(ModuleContext context) {
         node = context;
-        worker = new ThreadPoolExecutor(
-                0,
-                1,
-                1,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_WAITING),
-                DaemonThreads.named(node.self().node() + "-repair"));
+        worker = node.threads().pool(node.self().node() + "-repair", 1, MAX_WAITING, Stop.INTERRUPT);
         node.serve(RepairOps.REFILL, job -> {
             ShardId shard = job.shard().orElseThrow(() -> new AdminException("INVALID", "field 'shard' is missing"));
             return poll(job, () -> refill(shard));
@@ -100,9 +92,7 @@ final class RepairModule implements NodeModule {
 
     private String refill(ShardId shard) {
         step = "repairing shard " + shard;
-        try (ClusterAdmin admin = new ClusterAdmin(
-                        List.of(node.address()), node.settings().tls(), TIMEOUT, line -> step = line)
-                .bindTo(node.cluster())) {
+        try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, line -> step = line)) {
             admin.calls().sendAs(node.self());
             admin.calls().addContacts(seeds);
             admin.calls().addContacts(node.shards().addresses().addresses());
@@ -149,7 +139,5 @@ final class RepairModule implements NodeModule {
     }
 
     @Override
-    public void stop() {
-        worker.shutdownNow();
-    }
+    public void stop() {}
 }

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveReading.Stage;
 import io.quorate.statemachine.ship.ArchiveRestore;
@@ -35,7 +35,6 @@ import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /**
  * Makes a shard of an archive, past consensus: each member applies the archive by itself, and the shard is founded on what they have then.
@@ -132,7 +131,7 @@ public final class ShardRestore {
 
     /** Fingerprints by node; the first failure ends all. */
     private Map<String, String> loadAll(ShardDescriptor shard) throws IOException {
-        ExecutorService threads = Executors.newFixedThreadPool(shard.peers().size(), DaemonThreads.named("restore"));
+        ExecutorService threads = calls.threads().pool("restore", shard.peers().size(), Stop.INTERRUPT);
         try {
             CompletionService<Map.Entry<String, String>> members = new ExecutorCompletionService<>(threads);
             long[] applied = new long[shard.peers().size()];

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.stripe;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
+import java.util.concurrent.Executor;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.topology.NodeId;
@@ -19,8 +21,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -54,13 +54,7 @@ public final class ChunkSurveys {
     private final ChunkNodes nodes;
     private final BooleanSupplier refreshNodes;
     private final Consumer<HostedShard> lacksChunks;
-    private final ThreadPoolExecutor executor = new ThreadPoolExecutor(
-            MAX_RUNNING,
-            MAX_RUNNING,
-            1,
-            TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(),
-            DaemonThreads.named("stripe-survey"));
+    private final Executor executor;
 
     /** Guarded by this. Each has at most one survey waiting or running, which bounds the executor's queue. */
     private final Map<HostedShard, Watched> watched = new HashMap<>();
@@ -145,11 +139,11 @@ public final class ChunkSurveys {
      * @param refreshNodes reads the cluster's nodes again, and returns whether that succeeded
      * @param lacksChunks is told of each shard that has more chunks to rebuild than at its last survey
      */
-    public ChunkSurveys(ChunkNodes nodes, BooleanSupplier refreshNodes, Consumer<HostedShard> lacksChunks) {
+    public ChunkSurveys(ChunkNodes nodes, BooleanSupplier refreshNodes, Consumer<HostedShard> lacksChunks, ThreadOwner threads) {
         this.nodes = nodes;
         this.refreshNodes = refreshNodes;
         this.lacksChunks = lacksChunks;
-        executor.allowCoreThreadTimeOut(true);
+        this.executor = threads.pool("stripe-survey", MAX_RUNNING, Stop.FINISH);
     }
 
     /** Starts the surveys that are due. The arguments are those of {@link #findings}. */

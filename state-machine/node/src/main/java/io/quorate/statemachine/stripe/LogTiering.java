@@ -1,6 +1,7 @@
 package io.quorate.statemachine.stripe;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.wal.io.BlockFile;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -48,9 +48,11 @@ final class LogTiering {
 
     private final HostedShard shard;
     private final StripedStore store;
+private final ThreadOwner owner;
     private final long bytesPerSecond;
 
-    LogTiering(HostedShard shard, StripedStore store, long bytesPerSecond) {
+    LogTiering(HostedShard shard, StripedStore store, long bytesPerSecond, ThreadOwner owner) {
+this.owner = owner;
         this.shard = shard;
         this.store = store;
         this.bytesPerSecond = bytesPerSecond;
@@ -89,7 +91,7 @@ final class LogTiering {
     private boolean move(List<Range> segments, StripeForm form, BooleanSupplier over) throws IOException {
         boolean urgent = segments.size() > MOST_WAITING;
         ObjectBatch batch = store.batch();
-        ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE, DaemonThreads.named("tiering"));
+        ExecutorService threads = owner.pool("tiering", AT_ONCE, Stop.FINISH);
         try {
             Future<?> last = CompletableFuture.completedFuture(null);
             int begun = 0;

@@ -1,8 +1,9 @@
 package io.quorate.statemachine.stripe;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.NodeId;
@@ -20,7 +21,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Two threads: one that does what cannot wait, and one that checks. The first starts others while it moves log.
  */
-public final class StripeKeeper implements AutoCloseable {
+public final class StripeKeeper  {
     private static final Logger log = LoggerFactory.getLogger(StripeKeeper.class);
     private static final long LOOK_SECONDS = 5;
     /** A node that has not answered for so long is taken for lost; before, it may come back with all it had. */
@@ -71,10 +71,7 @@ public final class StripeKeeper implements AutoCloseable {
     private final Set<UUID> urgent = ConcurrentHashMap.newKeySet();
 
     private final LongSupplier clockNanos;
-    private final ScheduledExecutorService worker =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("stripes"));
-    private final ScheduledExecutorService scrubber =
-            Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("scrub"));
+    private final ThreadOwner threads;
     /** Since when nodes do not answer. Used by the worker alone. */
     private final Map<NodeId, Long> silentSince = new HashMap<>();
 
@@ -104,14 +101,14 @@ public final class StripeKeeper implements AutoCloseable {
             Supplier<Collection<HostedShard>> shards,
             Supplier<Collection<HostedShard>> active,
             Runnable sweep,
-            Consumer<PossibleLoss> losses) {
-        this(nodes, shards, active, sweep, losses, System::nanoTime);
+            Consumer<PossibleLoss> losses, ThreadOwner threads) {
+this(nodes, shards, active, sweep, losses, System::nanoTime, threads);
     }
 
     /** The same with another clock for what is due, for tests. */
     public StripeKeeper(
-            ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep, LongSupplier clockNanos) {
-        this(nodes, shards, shards, sweep, loss -> {}, clockNanos);
+            ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep, LongSupplier clockNanos, ThreadOwner threads) {
+this(nodes, shards, shards, sweep, loss -> {}, clockNanos, threads);
     }
 
     private StripeKeeper(
@@ -120,8 +117,9 @@ public final class StripeKeeper implements AutoCloseable {
             Supplier<Collection<HostedShard>> active,
             Runnable sweep,
             Consumer<PossibleLoss> losses,
-            LongSupplier clockNanos) {
-        this.losses = losses;
+            LongSupplier clockNanos, ThreadOwner threads) {
+this.threads = threads;
+this.losses = losses;
         this.active = active;
         this.clockNanos = clockNanos;
         this.lastSurveyNanos = clockNanos.getAsLong();
@@ -130,8 +128,10 @@ public final class StripeKeeper implements AutoCloseable {
         this.shards = shards;
     }
 
-    /** Calls {@link #keep} and {@link #check} from now on, which nobody else may then. */
+    /** Calls {@link #keep} and {@link #check} until the owner of its threads stops. Nobody else may call them then. */
     public void start() {
+ScheduledExecutorService worker = threads.timer("stripes", Stop.INTERRUPT);
+ScheduledExecutorService scrubber = threads.timer("scrub", Stop.INTERRUPT);
         PeriodicWork.start(worker, "the look after striped objects", this::keep, LOOK_SECONDS, TimeUnit.SECONDS);
         PeriodicWork.start(scrubber, "the check of striped objects", this::check, LOOK_SECONDS, TimeUnit.SECONDS);
     }
@@ -252,7 +252,7 @@ public final class StripeKeeper implements AutoCloseable {
 
     private void tier(HostedShard shard, StripedStore store) throws IOException {
         restsUntil.put(shard.descriptor().groupId(), clockNanos.getAsLong() + REST.toNanos());
-        moreLog |= new LogTiering(shard, store, BYTES_PER_SECOND).run(endOfTurn(shard, TIERING_TURN));
+        moreLog |= new LogTiering(shard, store, BYTES_PER_SECOND, threads).run(endOfTurn(shard, TIERING_TURN));
         restsUntil.remove(shard.descriptor().groupId());
     }
 
@@ -312,12 +312,8 @@ public final class StripeKeeper implements AutoCloseable {
     /** Ends what takes long once it is somebody else's, or has had its turn. */
     private BooleanSupplier endOfTurn(HostedShard shard, Duration turn) {
         long end = clockNanos.getAsLong() + turn.toNanos();
-        return () -> worker.isShutdown() || !shard.status().leads() || clockNanos.getAsLong() - end > 0;
+        return () -> threads.isStopped() || !shard.status().leads() || clockNanos.getAsLong() - end > 0;
     }
 
-    @Override
-    public void close() {
-        worker.shutdownNow();
-        scrubber.shutdownNow();
-    }
+    
 }

@@ -75,7 +75,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final LocalCalls calls = new LocalCalls();
     private final RaftSync sync = new RaftSync(this::syncFailed);
     private final RatisConnections connections = new RatisConnections(this::server);
-    private final RatisGroups groups = new RatisGroups(this::server, calls);
+    private final RatisGroups groups;
     private final OtherNodes nodes;
     private final RatisNode node;
     private final RatisDialer dialer;
@@ -94,6 +94,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
+this.groups = new RatisGroups(this::server, calls, host.threads());
         this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
         RatisSettings settings = config.raft();
         this.clock = RunningClock.system(
@@ -362,7 +363,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 all().map(group -> (Runnable) group::closeDivision).toList();
         try {
             ClosingGroups.await(
-                    ClosingGroups.begin(closings)::isDone, ClosingGroups.PATIENCE, "some group of " + config.self());
+                    ClosingGroups.begin(host.threads(), closings)::isDone, ClosingGroups.PATIENCE, "some group of " + config.self());
         } catch (IOException e) {
             log.warn("[{}] not all groups could be closed; they are with the server", config.self(), e);
         }

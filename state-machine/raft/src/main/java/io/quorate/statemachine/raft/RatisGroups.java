@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.raft.group.LocalCalls;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
@@ -21,8 +22,10 @@ import org.apache.ratis.util.LifeCycle;
 final class RatisGroups {
     private final Supplier<RaftServer> server;
     private final LocalCalls calls;
+private final ThreadOwner threads;
 
-    RatisGroups(Supplier<RaftServer> server, LocalCalls calls) {
+    RatisGroups(Supplier<RaftServer> server, LocalCalls calls, ThreadOwner threads) {
+this.threads = threads;
         this.server = server;
         this.calls = calls;
     }
@@ -63,7 +66,7 @@ final class RatisGroups {
         if (isOpen(group)) {
             RaftServer.Division division = server.get().getDivision(RaftGroupId.valueOf(group));
             // not by the request below: it forgets the group, whose directory is in use until it is closed
-            ClosingGroups.begin(List.of(division::close));
+            ClosingGroups.begin(threads, List.of(division::close));
             ClosingGroups.await(
                     () -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED,
                     ClosingGroups.PATIENCE,

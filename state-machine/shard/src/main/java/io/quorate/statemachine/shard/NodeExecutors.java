@@ -1,9 +1,12 @@
 package io.quorate.statemachine.shard;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.List;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.shard.batch.SubmissionTurns;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 
 /**
@@ -18,6 +21,7 @@ import java.util.concurrent.ScheduledExecutorService;
  * @param readers reads of logs by LSN, which wait for the disk; each shard bounds how many it asks for
  * @param cold reads of log that lies on other nodes, which wait for these
  * @param journals writes of committed entries for replication slots; apply and checkpoints wait for them
+ * @param threads owns these pools, and hands out all further threads of the host and its engines
  */
 public record NodeExecutors(
         ScheduledExecutorService scheduler,
@@ -28,15 +32,25 @@ public record NodeExecutors(
         ExecutorService background,
         ExecutorService readers,
         ExecutorService cold,
-        ExecutorService journals)
-        implements AutoCloseable {
-    /** More than processors: who submits a batch waits for the threads that this wakes. */
+        ExecutorService journals,
+ThreadOwner threads)
+implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(NodeExecutors.class);
+
+/** More than processors: who submits a batch waits for the threads that this wakes. */
     private static final int WORKER_THREADS = 16;
 
     private static final int BACKGROUND_THREADS = 2;
     private static final int READER_THREADS = 2;
     private static final int COLD_THREADS = 4;
     private static final int JOURNAL_THREADS = 2;
+
+/** Takes over executors that the caller has made. */
+@SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
+public NodeExecutors(ScheduledExecutorService scheduler, ScheduledExecutorService heartbeats, ExecutorService workers, SubmissionTurns submissions, ExecutorService queries, ExecutorService background, ExecutorService readers, ExecutorService cold, ExecutorService journals) {
+this(scheduler, heartbeats, workers, submissions, queries, background, readers, cold, journals, new ThreadOwner());
+List.of(scheduler, heartbeats, workers, queries, background, readers, cold, journals).forEach(executor -> threads.adopt(executor, Stop.INTERRUPT));
+}
 
     /** Threads of those that one shard may have for its queries: a slow query leaves some to its own shard, and to others. */
     public static int queriesOfAShard() {
@@ -48,29 +62,24 @@ public record NodeExecutors(
     }
 
     public static NodeExecutors create(String node) {
-        ExecutorService workers =
-                Executors.newFixedThreadPool(Math.max(WORKER_THREADS, size()), DaemonThreads.named(node + "-worker"));
+        ThreadOwner threads = new ThreadOwner();
+        ExecutorService workers = threads.fixedPool(node + "-worker", Math.max(WORKER_THREADS, size()), Stop.INTERRUPT);
         return new NodeExecutors(
-                Executors.newScheduledThreadPool(1, DaemonThreads.named(node + "-timer")),
-                Executors.newScheduledThreadPool(1, DaemonThreads.named(node + "-heartbeat")),
+                threads.timer(node + "-timer", Stop.INTERRUPT),
+                threads.timer(node + "-heartbeat", Stop.INTERRUPT),
                 workers,
                 new SubmissionTurns(size(), workers),
-                Executors.newFixedThreadPool(size(), DaemonThreads.named(node + "-query")),
-                Executors.newFixedThreadPool(BACKGROUND_THREADS, DaemonThreads.named(node + "-background")),
-                Executors.newFixedThreadPool(READER_THREADS, DaemonThreads.named(node + "-log-reader")),
-                Executors.newFixedThreadPool(COLD_THREADS, DaemonThreads.named(node + "-cold-reader")),
-                Executors.newFixedThreadPool(JOURNAL_THREADS, DaemonThreads.named(node + "-journal")));
+                threads.fixedPool(node + "-query", size(), Stop.INTERRUPT),
+                threads.fixedPool(node + "-background", BACKGROUND_THREADS, Stop.INTERRUPT),
+                threads.fixedPool(node + "-log-reader", READER_THREADS, Stop.INTERRUPT),
+                threads.fixedPool(node + "-cold-reader", COLD_THREADS, Stop.INTERRUPT),
+                threads.fixedPool(node + "-journal", JOURNAL_THREADS, Stop.INTERRUPT),
+                threads);
     }
 
+    /** Stops all threads of the host, and waits for them for a bounded time. */
     @Override
     public void close() {
-        scheduler.shutdownNow();
-        heartbeats.shutdownNow();
-        workers.shutdownNow();
-        queries.shutdownNow();
-        background.shutdownNow();
-        readers.shutdownNow();
-        cold.shutdownNow();
-        journals.shutdownNow();
+        threads.stopAndAwait().forEach(name -> log.warn("thread {} is still running after its host was closed", name));
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.transport;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.transport.EngineMethods.Frame;
 import io.quorate.topology.ClusterId;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -59,6 +59,7 @@ public final class EngineTransport implements AutoCloseable {
     };
 
     private final ClusterId cluster;
+private final ThreadOwner threads;
     private final Function<String, ManagedChannel> connect;
     private final TransportLimits limits;
     private final OutboundCalls calls;
@@ -70,12 +71,13 @@ public final class EngineTransport implements AutoCloseable {
     private volatile boolean closed;
 
     /** @param connect returns a new channel to an address, which this transport closes */
-    public EngineTransport(ClusterId cluster, Function<String, ManagedChannel> connect) {
-        this(cluster, connect, TransportLimits.DEFAULT);
+    public EngineTransport(ClusterId cluster, Function<String, ManagedChannel> connect, ThreadOwner threads) {
+this(cluster, connect, TransportLimits.DEFAULT, threads);
     }
 
-    EngineTransport(ClusterId cluster, Function<String, ManagedChannel> connect, TransportLimits limits) {
-        this.cluster = cluster;
+    EngineTransport(ClusterId cluster, Function<String, ManagedChannel> connect, TransportLimits limits, ThreadOwner threads) {
+this.threads = threads;
+this.cluster = cluster;
         this.connect = connect;
         this.limits = limits;
         this.calls = new OutboundCalls(connect, limits);
@@ -129,7 +131,7 @@ public final class EngineTransport implements AutoCloseable {
             return false;
         }
         if (thread == null) {
-            thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("quorate-engine-transport"));
+            thread = threads.timer("quorate-engine-transport", Stop.FINISH);
             PeriodicWork.start(
                     thread,
                     "the check of the engines' connections",

@@ -3,6 +3,7 @@ package io.quorate.statemachine.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
@@ -52,7 +53,7 @@ class EngineTransportTest {
         }
 
         Node(ClusterId cluster, TransportLimits limits) throws IOException {
-            transport = new EngineTransport(cluster, this::connect, limits);
+            transport = new EngineTransport(cluster, this::connect, limits, new ThreadOwner());
             peers = transport.forEngine("paxos");
             peers.serve(this);
             server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))

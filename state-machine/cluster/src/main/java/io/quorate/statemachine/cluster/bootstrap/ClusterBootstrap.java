@@ -1,5 +1,8 @@
 package io.quorate.statemachine.cluster.bootstrap;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -11,10 +14,8 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.NodeDirectory;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -28,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -56,7 +56,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     private final BootstrapPlan plan;
     private final NodeDirectory directory;
     private final Set<String> contacts = new TreeSet<>();
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
     private final AdminClient nodes;
     private final NodeId name;
     private final ScheduledExecutorService worker;
@@ -67,13 +67,13 @@ public final class ClusterBootstrap implements AutoCloseable {
     private volatile Optional<String> problem = Optional.empty();
 
     /** @param seeds further nodes that must confirm that no cluster exists */
-    public ClusterBootstrap(BootstrapPlan plan, NodeDirectory directory, List<String> seeds, Optional<TlsFiles> tls) {
+    public ClusterBootstrap(BootstrapPlan plan, NodeDirectory directory, List<String> seeds, AdminConnector connector, ThreadOwner threads) {
         this.plan = plan;
         this.directory = directory;
-        this.tls = tls;
-        this.nodes = new AdminClient(tls);
+        this.connector = connector;
+        this.nodes = connector.shared();
         this.name = directory.identity().node();
-        this.worker = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(name + "-bootstrap"));
+        this.worker = threads.timer(name + "-bootstrap", Stop.INTERRUPT);
         contacts.addAll(plan.peers());
         contacts.addAll(seeds);
     }
@@ -271,7 +271,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     }
 
     private ClusterCalls connect(ClusterId cluster) {
-        ClusterCalls calls = new ClusterCalls(List.copyOf(contacts), tls, TIMEOUT, TIMEOUT, log::debug);
+        ClusterCalls calls = connector.open(List.copyOf(contacts), TIMEOUT, log::debug);
         calls.binding().bind(cluster);
         calls.followProgress();
         calls.sendAs(directory.identity().peer());
@@ -296,7 +296,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     /** Stops the work. Nothing is written to the data directory afterwards. */
     @Override
     public synchronized void close() {
-        nodes.close();
+        
         worker.shutdownNow();
     }
 }

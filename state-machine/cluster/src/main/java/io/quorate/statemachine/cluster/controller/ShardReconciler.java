@@ -1,5 +1,7 @@
 package io.quorate.statemachine.cluster.controller;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -9,7 +11,6 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -28,7 +29,6 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,6 +47,7 @@ public final class ShardReconciler {
     private static final int SHARDS_AT_ONCE = 8;
 
     private final AdminClient nodes;
+private final ExecutorService threads;
     private final SkipReconciler skips;
     private final Complaints complaints = new Complaints();
     /** Nodes that did not answer in this pass: each costs its timeout once, not once for every shard. */
@@ -55,7 +56,8 @@ public final class ShardReconciler {
     /** The LSN of the metadata at which a pass last found every shard complete. Reading all records costs too much to repeat it. */
     private volatile long completeAt = -1;
 
-    public ShardReconciler(AdminClient nodes) {
+    public ShardReconciler(AdminClient nodes, ThreadOwner owner) {
+this.threads = owner.pool("reconcile-shard", SHARDS_AT_ONCE, Stop.INTERRUPT);
         this.nodes = nodes;
         this.skips = new SkipReconciler(nodes, SKIP_QUESTION, System::nanoTime);
     }
@@ -83,12 +85,11 @@ public final class ShardReconciler {
         completeAt = steps.isEmpty() ? lsn : -1;
     }
 
-    private static void doAll(List<Callable<Void>> steps) {
+    private void doAll(List<Callable<Void>> steps) {
         if (steps.isEmpty()) {
             return;
         }
-        ExecutorService threads = Executors.newFixedThreadPool(
-                Math.min(SHARDS_AT_ONCE, steps.size()), DaemonThreads.named("reconcile-shard"));
+        
         try {
             for (Future<Void> step : threads.invokeAll(steps)) {
                 step.get();
@@ -97,8 +98,6 @@ public final class ShardReconciler {
             Thread.currentThread().interrupt();
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause().getMessage(), e.getCause());
-        } finally {
-            threads.shutdownNow();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.rpc;
 
+import io.quorate.wal.engine.ThreadOwner;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -43,6 +44,8 @@ public final class AdminClient implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final NodeChannels channels;
+private final Runnable release;
+private final ThreadOwner threads;
     private volatile Optional<PeerId> sender = Optional.empty();
 
     public AdminClient(Optional<TlsFiles> tls) {
@@ -50,8 +53,23 @@ public final class AdminClient implements AutoCloseable {
     }
 
     public AdminClient(Optional<TlsFiles> tls, Optional<AccessToken> token) {
-        this.channels = new NodeChannels(tls, token);
-    }
+        this(new NodeChannels(tls, token));
+}
+
+private AdminClient(NodeChannels own) {
+this(own, own::close, new ThreadOwner());
+}
+
+AdminClient(NodeChannels channels, Runnable release, ThreadOwner threads) {
+this.channels = channels;
+this.release = release;
+this.threads = threads;
+}
+
+/** Returns the owner of the threads of workflows that use this client: the node's, or else the client's own. */
+ThreadOwner threads() {
+return threads;
+}
 
     /** Names this node as the {@link AdminSender} of all later calls. */
     public void sendAs(PeerId self) {
@@ -136,6 +154,6 @@ public final class AdminClient implements AutoCloseable {
 
     @Override
     public void close() {
-        channels.close();
+release.run();
     }
 }

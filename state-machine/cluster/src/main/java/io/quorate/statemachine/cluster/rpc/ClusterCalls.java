@@ -2,6 +2,9 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
+import java.util.concurrent.RejectedExecutionException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
@@ -19,7 +22,6 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -42,7 +44,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -74,6 +75,7 @@ public final class ClusterCalls implements AutoCloseable {
     private final long reachedBy;
 
     private final Consumer<String> progress;
+private final ThreadOwner threads;
     /** Asks for statuses: one thread a node, since a node that has not answered yet is not asked again. */
     private final ExecutorService asking;
 
@@ -103,8 +105,26 @@ public final class ClusterCalls implements AutoCloseable {
         this.patience = patience;
         this.reachedBy = System.nanoTime() + reach.toNanos();
         this.progress = progress;
-        this.asking = Executors.newCachedThreadPool(DaemonThreads.named("ask-status"));
-    }
+        this.threads = client.threads().child();
+this.asking = threads.cachedPool("ask-status", Stop.INTERRUPT);
+}
+
+/** Returns the owner of a workflow's threads, which stops when this instance is closed. */
+public ThreadOwner threads() {
+return threads;
+}
+
+public List<String> seeds() {
+return seeds;
+}
+
+private <T> CompletableFuture<T> askAsync(Supplier<T> call) {
+try {
+return CompletableFuture.supplyAsync(call, asking);
+} catch (RejectedExecutionException e) {
+throw new AdminException("INTERRUPTED", "the admin client or its node was closed", e);
+}
+}
 
     /** Sets a check that runs just before each call that changes something, and prevents the call by throwing. */
     public void fenceChanges(Runnable check) {
@@ -226,8 +246,7 @@ public final class ClusterCalls implements AutoCloseable {
         questions.values().removeIf(CompletableFuture::isDone);
         return questions.computeIfAbsent(
                 address + wanted.shard(),
-                question -> CompletableFuture.supplyAsync(
-                        () -> client.call(address, StatusRequest.STATUS, wanted, step), asking));
+                question -> askAsync(() -> client.call(address, StatusRequest.STATUS, wanted, step)));
     }
 
     private List<String> starts() {
@@ -506,7 +525,7 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** Makes a call that may take long, and does something else once a second until it is answered. */
     public <T> T watched(Supplier<T> call, Runnable eachSecond) {
-        CompletableFuture<T> answer = CompletableFuture.supplyAsync(call, asking);
+        CompletableFuture<T> answer = askAsync(call);
         while (true) {
             try {
                 return answer.get(1, TimeUnit.SECONDS);
@@ -597,6 +616,6 @@ public final class ClusterCalls implements AutoCloseable {
     @Override
     public void close() {
         client.close();
-        asking.shutdownNow();
+        threads.stop();
     }
 }

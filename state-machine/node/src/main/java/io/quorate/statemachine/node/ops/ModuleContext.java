@@ -1,5 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -32,6 +34,12 @@ public interface ModuleContext {
     Settings settings();
 
     ShardHost shards();
+
+/** Returns the source of the module's threads. It stops right after {@link NodeModule#stop}, and the node awaits them when it closes. */
+ThreadOwner threads();
+
+/** Returns the source of admin clients. {@code NodeModules.admin} builds a {@code ClusterAdmin} on it. */
+AdminConnector connector();
 
     /** Returns the node's member of the membership protocol, once it runs one. */
     Optional<MembershipService> membership();

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
@@ -25,12 +27,16 @@ public final class ModuleHost {
     private final NodeOperations operations;
     private final ModuleContext.Settings settings;
     private final LossRecorder losses;
+private final ThreadOwner nodeThreads;
+private final AdminConnector connector;
     private final List<Attached> modules = new ArrayList<>();
     private Optional<ShardHost> serving = Optional.empty();
     private boolean stopped;
 
-    public ModuleHost(LocalNode node, NodeOperations operations, ModuleContext.Settings settings, LossRecorder losses) {
-        this.losses = losses;
+    public ModuleHost(LocalNode node, NodeOperations operations, ModuleContext.Settings settings, LossRecorder losses, ThreadOwner threads, AdminConnector connector) {
+this.nodeThreads = threads;
+this.connector = connector;
+this.losses = losses;
         this.node = node;
         this.operations = operations;
         this.settings = settings;
@@ -81,6 +87,7 @@ public final class ModuleHost {
         private final NodeModule module;
         private final List<Runnable> withdrawals = new ArrayList<>();
         private volatile ShardHost shards;
+private volatile ThreadOwner threads;
         private boolean running;
 
         Attached(NodeModule module) {
@@ -89,6 +96,7 @@ public final class ModuleHost {
 
         void start(ShardHost served) {
             shards = served;
+threads = nodeThreads.child();
             running = true;
             try {
                 module.start(this);
@@ -108,7 +116,9 @@ public final class ModuleHost {
                 module.stop();
             } catch (RuntimeException e) {
                 log.error("[{}] a module failed to stop", node.identity().node(), e);
-            }
+} finally {
+threads.stop();
+}
         }
 
         private void add(Supplier<Runnable> addition) {
@@ -147,7 +157,17 @@ public final class ModuleHost {
         @Override
         public ShardHost shards() {
             return shards;
-        }
+}
+
+@Override
+public ThreadOwner threads() {
+return threads;
+}
+
+@Override
+public AdminConnector connector() {
+return connector;
+}
 
         @Override
         public Optional<MembershipService> membership() {

@@ -59,7 +59,7 @@ public final class PreloadOperations {
         readings.compute(descriptor.groupId(), (group, before) -> {
             Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);
             return place.map(where -> new ArchiveReading(order, () -> archives.apply(where), part -> host.preloads()
-                            .take(group, part)))
+                            .take(group, part), host.executors().threads()))
                     .orElse(null);
         });
         return EMPTY;

@@ -2,10 +2,12 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
+import java.util.function.Supplier;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.service.AdminException;
@@ -48,11 +50,16 @@ final class SnapshotOperations {
     /** A reader that has not asked for so long is taken for dead. */
     private static final Duration IDLE = Duration.ofMinutes(2);
 
-    private final SecureRandom random = new SecureRandom();
+    private final Supplier<ThreadOwner> hostThreads;
+private final SecureRandom random = new SecureRandom();
     /** Of those that are under way, by id. */
     private final Map<Long, SynchronousQueue<LogOps.Page>> pages = new ConcurrentHashMap<>();
 
-    /** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
+    SnapshotOperations(Supplier<ThreadOwner> hostThreads) {
+this.hostThreads = hostThreads;
+}
+
+/** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
     LogOps.Snapshot begin(HostedShard shard, Duration timeout) {
         VersionOperations.checkLeads(shard);
         ShardId name = shard.descriptor().shard();
@@ -94,9 +101,9 @@ final class SnapshotOperations {
     }
 
     private LogOps.Snapshot start(HostedShard shard, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
-        long id = admit();
-        DaemonThreads.named("snapshot-" + shard.descriptor().shard())
-                .newThread(() -> copy(shard, id, format))
+        ThreadOwner threads = hostThreads.get();
+long id = admit();
+threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH).newThread(() -> copy(shard, id, format, threads))
                 .start();
         return new LogOps.Snapshot(id);
     }
@@ -114,12 +121,12 @@ final class SnapshotOperations {
         return id;
     }
 
-    private void copy(HostedShard shard, long id, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
+    private void copy(HostedShard shard, long id, BiConsumer<ShippedState, ByteArrayOutputStream> format, ThreadOwner threads) {
         try {
             ByteArrayOutputStream page = new ByteArrayOutputStream();
             StateCopy.Receiver receiver = part -> {
                 format.accept(part, page);
-                return page.size() < PAGE_BYTES && !part.last() || hand(shard, id, taken(page, part));
+                return page.size() < PAGE_BYTES && !part.last() || hand(shard, id, taken(page, part), threads);
             };
             if (shard instanceof MultiMasterReplica replica) {
                 replica.copyState(id, Batching.DEFAULT.bytes(), receiver);
@@ -140,11 +147,11 @@ final class SnapshotOperations {
     }
 
     /** False if nobody takes it. */
-    private boolean hand(HostedShard shard, long id, LogOps.Page page) {
+    private boolean hand(HostedShard shard, long id, LogOps.Page page, ThreadOwner threads) {
         long deadline = System.nanoTime() + IDLE.toNanos();
         SynchronousQueue<LogOps.Page> reader = pages.get(id);
         try {
-            while (pages.containsKey(id)
+            while (pages.containsKey(id) && !threads.isStopped()
                     && (shard.ordering() == Ordering.PER_ORIGIN
                             || shard.status().leads())
                     && System.nanoTime() - deadline < 0) {

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.topology.NodeId;
@@ -10,7 +10,6 @@ import io.quorate.topology.PeerId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,7 +28,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
     private static final long VALID_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final String self;
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
     private final BiFunction<PeerId, String, String> addresses;
     private volatile List<NodeRecord> known = List.of();
     /** Guarded by this. */
@@ -41,10 +40,10 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
      * @param self address of this node, which knows others
      * @param addresses turns a peer's recorded address into its current one
      */
-    public ChunkHosts(String self, Optional<TlsFiles> tls, BiFunction<PeerId, String, String> addresses) {
+    public ChunkHosts(String self, AdminConnector connector, BiFunction<PeerId, String, String> addresses) {
         this.addresses = addresses;
         this.self = self;
-        this.tls = tls;
+        this.connector = connector;
     }
 
     @Override
@@ -67,7 +66,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
     /** Reads the nodes now, and returns whether that succeeded. Blocking. */
     public boolean refresh() {
         try (ClusterCalls calls =
-                new ClusterCalls(List.of(self), tls, PATIENCE, PATIENCE, line -> log.debug("{}", line))) {
+                connector.open(List.of(self), PATIENCE, line -> log.debug("{}", line))) {
             known = calls.nodes(calls.deadline());
             return true;
         } catch (AdminException e) {

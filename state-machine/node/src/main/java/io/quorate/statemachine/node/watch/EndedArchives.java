@@ -1,9 +1,9 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveTarget;
@@ -29,7 +29,7 @@ public final class EndedArchives {
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final String address;
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
 
     /** By shard. The note of an end stays here until it is stored, even if the slot is gone by then. */
     private final Map<String, ProtectionLapses.EndedArchive> unsent = new TreeMap<>();
@@ -37,9 +37,9 @@ public final class EndedArchives {
     private Set<ProtectionLapses.EndedArchive> seen = Set.of();
     private long dueNanos = System.nanoTime();
 
-    public EndedArchives(String address, Optional<TlsFiles> tls) {
+    public EndedArchives(String address, AdminConnector connector) {
         this.address = address;
-        this.tls = tls;
+        this.connector = connector;
     }
 
     public void poll(ClusterId cluster, ShardHost host) {
@@ -56,7 +56,7 @@ public final class EndedArchives {
         List<String> contacts = Stream.concat(Stream.of(address), host.addresses().addresses().stream())
                 .distinct()
                 .toList();
-        try (ClusterCalls calls = new ClusterCalls(contacts, tls, TIMEOUT, TIMEOUT, log::debug)) {
+        try (ClusterCalls calls = connector.open(contacts, TIMEOUT, log::debug)) {
             calls.binding().bind(cluster);
             for (ProtectionLapses.EndedArchive note : List.copyOf(unsent.values())) {
                 note.send(calls);

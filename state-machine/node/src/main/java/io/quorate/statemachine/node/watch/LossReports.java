@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
@@ -7,7 +8,6 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.LossRecorder;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.io.DurableFiles;
@@ -39,7 +39,7 @@ public final class LossReports implements LossRecorder {
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final Path file;
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
     private final Supplier<Optional<ClusterId>> cluster;
     private final Supplier<Collection<String>> addresses;
 
@@ -59,11 +59,11 @@ public final class LossReports implements LossRecorder {
     /** @param addresses of this node, and of the others that it knows */
     public LossReports(
             Path dataDirectory,
-            Optional<TlsFiles> tls,
+            AdminConnector connector,
             Supplier<Optional<ClusterId>> cluster,
             Supplier<Collection<String>> addresses) {
         this.file = dataDirectory.resolve("LOSSES");
-        this.tls = tls;
+        this.connector = connector;
         this.cluster = cluster;
         this.addresses = addresses;
     }
@@ -121,7 +121,7 @@ public final class LossReports implements LossRecorder {
             return;
         }
         contacts.addAll(addresses.get());
-        try (ClusterCalls calls = new ClusterCalls(List.copyOf(contacts), tls, TIMEOUT, TIMEOUT, log::debug)) {
+        try (ClusterCalls calls = connector.open(List.copyOf(contacts), TIMEOUT, log::debug)) {
             cluster.get().ifPresent(calls.binding()::bind);
             for (PossibleLoss loss : unsent()) {
                 calls.onMetadata(LossOps.RECORD, loss);

@@ -1,13 +1,14 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.bootstrap.NodeClaim;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.Attempts;
-import io.quorate.statemachine.concurrent.DaemonThreads;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -25,7 +26,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Greets the addresses at which this cluster's nodes have stopped answering, and claims a node there that has lost its disk and bootstraps a
  * cluster. Each address has one call at a time, on a thread that ends when it is idle. Thread-safe; never blocks.
  */
-public final class NodeClaims implements AutoCloseable {
+public final class NodeClaims  {
     private static final Logger log = LoggerFactory.getLogger(NodeClaims.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -53,10 +53,10 @@ public final class NodeClaims implements AutoCloseable {
 
     private volatile boolean working;
 
-    public NodeClaims(NodeId self, Optional<BootstrapPlan> plan, Optional<TlsFiles> tls) {
+    public NodeClaims(NodeId self, Optional<BootstrapPlan> plan, AdminConnector connector, ThreadOwner owner) {
         this.plan = plan;
-        this.nodes = new AdminClient(tls);
-        this.threads = Executors.newCachedThreadPool(DaemonThreads.named(self + "-claim"));
+        this.nodes = connector.shared();
+        this.threads = owner.cachedPool(self + "-claim", Stop.INTERRUPT);
     }
 
     /** Begins the calls that are due. */
@@ -135,9 +135,5 @@ public final class NodeClaims implements AutoCloseable {
         }
     }
 
-    @Override
-    public synchronized void close() {
-        threads.shutdownNow();
-        nodes.close();
-    }
+    
 }

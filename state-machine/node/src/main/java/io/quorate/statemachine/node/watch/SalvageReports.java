@@ -1,8 +1,8 @@
 package io.quorate.statemachine.node.watch;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.SalvageOperations;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
@@ -10,7 +10,6 @@ import io.quorate.topology.ClusterId;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.slf4j.Logger;
@@ -29,17 +28,17 @@ public final class SalvageReports {
     private final SetAsideDirectory directory;
     private final String address;
     private final List<String> seeds;
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
     private final Set<String> contacts = new TreeSet<>();
     private Set<String> tried = Set.of();
     private final Set<String> reported = new HashSet<>();
     private long dueNanos;
 
-    public SalvageReports(SetAsideDirectory directory, String address, List<String> seeds, Optional<TlsFiles> tls) {
+    public SalvageReports(SetAsideDirectory directory, String address, List<String> seeds, AdminConnector connector) {
         this.directory = directory;
         this.address = address;
         this.seeds = List.copyOf(seeds);
-        this.tls = tls;
+        this.connector = connector;
     }
 
     /** Sends the reports if one is new, or if they are due again, and withdraws those of discarded replicas. */
@@ -56,7 +55,7 @@ public final class SalvageReports {
         contacts.addAll(seeds);
         contacts.add(address);
         manifests.forEach(manifest -> contacts.addAll(manifest.contacts()));
-        try (ClusterCalls calls = new ClusterCalls(List.copyOf(contacts), tls, TIMEOUT, TIMEOUT, log::debug)) {
+        try (ClusterCalls calls = connector.open(List.copyOf(contacts), TIMEOUT, log::debug)) {
             calls.binding().bind(cluster);
             manifests.forEach(manifest -> report(calls, manifest.replica()));
             for (String id : List.copyOf(reported)) {

@@ -2,12 +2,12 @@ package io.quorate.statemachine.node.watch;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -42,18 +42,18 @@ public final class StandingWatch {
     private final PeerId self;
     private final String address;
     private final String run;
-    private final Optional<TlsFiles> tls;
+    private final AdminConnector connector;
     private final LongSupplier nanoTime;
     private boolean knowsRemoval;
     /** Since it hears of no leader, or has asked; empty while it does hear of one. */
     private Optional<Long> nextQuestion = Optional.empty();
 
     /** @param run as in {@link io.quorate.statemachine.node.ops.LocalNode#run} */
-    public StandingWatch(PeerId self, String address, String run, Optional<TlsFiles> tls, LongSupplier nanoTime) {
+    public StandingWatch(PeerId self, String address, String run, AdminConnector connector, LongSupplier nanoTime) {
         this.self = self;
         this.address = address;
         this.run = run;
-        this.tls = tls;
+        this.connector = connector;
         this.nanoTime = nanoTime;
     }
 
@@ -110,7 +110,7 @@ public final class StandingWatch {
 
     private Optional<String> ask(ClusterId cluster, List<String> neighbours, Set<PeerId> lost) {
         try (ClusterCalls calls =
-                new ClusterCalls(neighbours, tls, PATIENCE, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
+                connector.open(neighbours, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
             calls.binding().bind(cluster); // a former neighbour's address may be that of another cluster by now
             calls.ignoreLost(lost);
             NodeOps.Standing standing = calls.onMetadata(NodeOps.STANDING, new NodeOps.Lookup(self));

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.ThreadOwner;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -50,7 +51,7 @@ class NodeOperationsTest {
                 new Waiting(),
                 ApplicationCatalog.of(List.of(KvApplication::new)),
                 new PreloadOperations(ShippingConfig.NONE.archives()),
-                new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new SecureRandom()),
+                new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new SecureRandom(), new ThreadOwner()),
                 new AccessControl(new NodeId("n1"), Optional.empty()));
         lines.start();
         audit.setLevel(Level.INFO);

@@ -3,6 +3,8 @@ package io.quorate.statemachine.node.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -25,7 +27,7 @@ class LossReportsTest {
     private Path directory;
 
     private static LossReports start(Path dataDirectory) throws IOException {
-        LossReports reports = new LossReports(dataDirectory, Optional.empty(), Optional::empty, List::of);
+        LossReports reports = new LossReports(dataDirectory, new AdminConnector(Optional.empty(), new ThreadOwner()), Optional::empty, List::of);
         reports.load();
         return reports;
     }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.address;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.topology.Peer;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
@@ -112,13 +112,18 @@ public final class AddressExchange implements AutoCloseable {
 
     public AddressExchange(
             PeerId self, Settings settings, Path directory, AddressBook book, PeerTransport transport, Owner owner) {
+this(self, settings, directory, book, transport, owner, new ThreadOwner());
+}
+
+/** Creates an exchange whose thread belongs to a host. */
+public AddressExchange(PeerId self, Settings settings, Path directory, AddressBook book, PeerTransport transport, Owner owner, ThreadOwner threads) {
         this.self = self;
         this.settings = settings;
         this.file = directory.resolve(FILE);
         this.book = book;
         this.transport = transport;
         this.owner = owner;
-        this.thread = Executors.newSingleThreadScheduledExecutor(DaemonThreads.named(self.node() + "-addresses"));
+        this.thread = threads.timer(self.node() + "-addresses", Stop.FINISH);
     }
 
     /**

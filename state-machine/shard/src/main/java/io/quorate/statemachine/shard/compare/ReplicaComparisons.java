@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
@@ -26,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,9 +41,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -91,7 +88,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
 
     private final Host host;
     private final CompareCalls calls;
-    private final List<ExecutorService> pools = new ArrayList<>();
+    private final ThreadOwner threads;
     private final CountDownLatch closed = new CountDownLatch(1);
     private final Executor loop;
     private final Executor verifiers;
@@ -105,7 +102,12 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private long ticks;
 
     public ReplicaComparisons(Host host, PeerTransport transport) {
-        this.host = host;
+this(host, transport, new ThreadOwner());
+}
+
+public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner) {
+this.host = host;
+this.threads = owner.child();
         this.calls = new CompareCalls(host.self(), transport);
         this.loop = pool("compare", 1);
         this.verifiers = pool("verify", VERIFY_THREADS);
@@ -115,17 +117,8 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         transport.serve(this);
     }
 
-    private Executor pool(String name, int threads) {
-        ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                threads,
-                threads,
-                30,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(MAX_QUEUED),
-                DaemonThreads.named(host.self().node() + "-" + name));
-        pool.allowCoreThreadTimeOut(true);
-        pools.add(pool);
-        return pool;
+    private Executor pool(String name, int size) {
+return threads.pool(host.self().node() + "-" + name, size, MAX_QUEUED, Stop.INTERRUPT);
     }
 
     static Path disputeFile(Path directory, UUID group) {
@@ -331,6 +324,6 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     @Override
     public void close() {
         closed.countDown();
-        pools.forEach(ExecutorService::shutdownNow);
+        threads.stop();
     }
 }

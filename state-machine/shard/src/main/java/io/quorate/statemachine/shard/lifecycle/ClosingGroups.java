@@ -1,14 +1,18 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.stream.Stream;
+import java.util.Objects;
+import java.util.Queue;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
@@ -33,15 +37,17 @@ public final class ClosingGroups {
     private ClosingGroups() {}
 
     /** Begins to close; completes when all are closed or have failed. */
-    public static CompletableFuture<Void> begin(List<Runnable> closings) {
-        ExecutorService closers = Executors.newFixedThreadPool(THREADS, DaemonThreads.named("closes-group"));
-        try {
-            return CompletableFuture.allOf(closings.stream()
-                    .map(closing -> CompletableFuture.runAsync(closing, closers))
-                    .toArray(CompletableFuture[]::new));
-        } finally {
-            closers.shutdown();
+    public static CompletableFuture<Void> begin(ThreadOwner threads, List<Runnable> closings) {
+        // A pool would reject these once its owner has stopped, and the groups would stay open.
+        Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+        CompletableFuture<Void> closed = CompletableFuture.allOf(closings.stream()
+                .map(closing -> CompletableFuture.runAsync(closing, waiting::add))
+                .toArray(CompletableFuture[]::new));
+        ThreadFactory closers = threads.tasks("closes-group", Stop.FINISH);
+        for (int i = 0; i < Math.min(THREADS, closings.size()); i++) {
+            closers.newThread(() -> Stream.generate(waiting::poll).takeWhile(Objects::nonNull).forEach(Runnable::run)).start();
         }
+        return closed;
     }
 
     /**

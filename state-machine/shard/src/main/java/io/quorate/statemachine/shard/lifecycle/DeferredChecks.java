@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -71,7 +71,7 @@ final class DeferredChecks {
         this.scrub = scrub;
         this.damage = host.lives().damage();
         this.links = host.directory().live(new UUID(0, 1));
-        this.worker = DaemonThreads.unstarted(host.settings().self().node() + "-check", this::run);
+        this.worker = host.executors().threads().task(host.settings().self().node() + "-check", Stop.FINISH, this::run);
     }
 
     /** Returns the factory for a replica that is about to be opened. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
@@ -50,7 +51,12 @@ public final class HostContext implements EngineContext {
     }
 
     @Override
-    public Path directory() {
+public ThreadOwner threads() {
+return host.executors().threads();
+}
+
+@Override
+public Path directory() {
         return host.directory().engine(engine);
     }
 

@@ -1,6 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.DaemonThreads;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -71,7 +71,7 @@ final class ReplicaScrub {
     void tick() {
         boolean due = System.nanoTime() - dueNanos >= 0;
         if ((due || !requested.isEmpty()) && running.compareAndSet(false, true)) {
-            DaemonThreads.unstarted(host.settings().self().node() + "-scrub", () -> runThrottled(due))
+            host.executors().threads().task(host.settings().self().node() + "-scrub", Stop.FINISH, () -> runThrottled(due))
                     .start();
         }
     }

@@ -89,7 +89,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.engines = new Engines(Engines.discover(raft), directory, name -> new HostContext(this, name));
         this.executors = NodeExecutors.create(settings.self().node().value());
         this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses);
-        this.transport = new EngineTransport(settings.cluster(), settings.connect());
+        this.transport = new EngineTransport(settings.cluster(), settings.connect(), executors.threads());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
         this.idleStores = new IdleStores(disk::isFull);
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
@@ -104,7 +104,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                         executors.background(),
                         this::setAside,
                         new SetAsideDirectory(settings.dataDirectory())),
-                transportOf(ReplicaComparisons.PROTOCOL));
+                transportOf(ReplicaComparisons.PROTOCOL), executors.threads());
         this.preloads = new PreloadTable(settings, directory, disk);
         RecoveryFile recovery = new RecoveryFile(directory.recovery());
         this.lives = new ShardLives(
@@ -118,7 +118,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.authority = new NodeAuthority(this);
         this.damaged = new DamagedReplicas(this, disk);
         this.alone = new SoleProcess(
-                settings, recovery, lives, peers, addresses, transport.forEngine(AddressExchange.PROTOCOL), authority);
+                settings, recovery, lives, peers, nodeContext(), transport.forEngine(AddressExchange.PROTOCOL), authority);
     }
 
     /**
@@ -137,7 +137,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         comparisons.start(lives.descriptors());
         raft.listen(List.of(
                 new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
-        lives.recover();
+        lives.recover(executors.threads());
         damaged.deferred().start();
         new HostTicks(this, disk).start();
         alone.start(executors.scheduler());

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.concurrent.ParallelSteps;
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogChain;
@@ -167,7 +169,7 @@ final class ShardLives {
     }
 
     /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
-    synchronized void recover() throws IOException {
+    synchronized void recover(ThreadOwner threads) throws IOException {
         List<ParallelSteps.Step> openings = new ArrayList<>();
         for (ShardDescriptor shard : descriptors()) {
             ShardFile file = files.get(shard.groupId());
@@ -184,7 +186,7 @@ final class ShardLives {
                 reopen(file);
             }
         }
-        ParallelSteps.run(config.self().node() + "-open", OPENING_THREADS, openings);
+        ParallelSteps.run(threads.tasks(config.self().node() + "-open", Stop.FINISH), OPENING_THREADS, openings);
     }
 
     private void openUnlessDamaged(ShardFile file) throws IOException {

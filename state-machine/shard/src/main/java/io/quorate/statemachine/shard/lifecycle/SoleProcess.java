@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.shard.address.AddressBook;
@@ -43,6 +45,7 @@ final class SoleProcess implements AddressExchange.Owner {
     private final GrpcPeerCalls peers;
     private final IdentityWatch identity;
     private final AddressBook addresses;
+private final ThreadOwner threads;
     private final NodeAuthority authority;
     private final Optional<AddressExchange> exchange;
     /** Why this process takes part in nothing, if so. */
@@ -53,8 +56,8 @@ final class SoleProcess implements AddressExchange.Owner {
             RecoveryFile recovery,
             ShardLives lives,
             GrpcPeerCalls peers,
-            AddressBook addresses,
-            PeerTransport transport,
+            NodeContext node,
+PeerTransport transport,
             NodeAuthority authority) {
         this.authority = authority;
         this.config = config;
@@ -62,10 +65,11 @@ final class SoleProcess implements AddressExchange.Owner {
         this.lives = lives;
         this.peers = peers;
         this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::survivingMembers, peers);
-        this.addresses = addresses;
+        this.addresses = node.addresses();
+this.threads = node.executors().threads();
         this.exchange = config.exchange()
                 .map(settings -> new AddressExchange(
-                        config.self(), settings, config.dataDirectory(), addresses, transport, this));
+                        config.self(), settings, config.dataDirectory(), addresses, transport, this, threads));
     }
 
     Optional<AddressExchange> exchange() {
@@ -172,11 +176,11 @@ final class SoleProcess implements AddressExchange.Owner {
         Collection<ServedReplicas.Served> all = lives.served().all();
         all.forEach(hosted -> hosted.shard().refuse(why));
         lives.served().multiMaster().forEach(replica -> replica.health().refuse(why));
-        ClosingGroups.begin(lives.served().replicas().stream()
+        ClosingGroups.begin(threads, lives.served().replicas().stream()
                 .map(replica -> (Runnable) () -> close(replica.descriptor()))
                 .toList());
         rememberIfLost(why);
-        ClosingGroups.begin(List.of(this::setAsideIfLost));
+        ClosingGroups.begin(threads, List.of(this::setAsideIfLost));
     }
 
     private void setAsideIfLost() {

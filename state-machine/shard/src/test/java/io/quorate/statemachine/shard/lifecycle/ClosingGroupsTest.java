@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,7 @@ class ClosingGroupsTest {
     @Test
     void aGroupThatDoesNotCloseHoldsUpNeitherTheOthersNorWhoWaitsForAll() throws IOException {
         CompletableFuture<Void> other = new CompletableFuture<>();
-        CompletableFuture<Void> closing = ClosingGroups.begin(List.of(hangs::join, () -> other.complete(null)));
+        CompletableFuture<Void> closing = ClosingGroups.begin(new ThreadOwner(), List.of(hangs::join, () -> other.complete(null)));
         other.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         assertThatThrownBy(() -> ClosingGroups.await(closing::isDone, Duration.ofMillis(1), "group g1"))
                 .isInstanceOf(IOException.class)
@@ -30,7 +31,7 @@ class ClosingGroupsTest {
 
     @Test
     void whatFailsToCloseHasEnded() throws IOException {
-        CompletableFuture<Void> closing = ClosingGroups.begin(List.of(() -> {
+        CompletableFuture<Void> closing = ClosingGroups.begin(new ThreadOwner(), List.of(() -> {
             throw new IllegalStateException("planted");
         }));
         ClosingGroups.await(closing::isDone, PATIENCE, "group g1");

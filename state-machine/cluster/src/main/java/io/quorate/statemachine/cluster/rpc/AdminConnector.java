@@ -1,0 +1,42 @@
+package io.quorate.statemachine.cluster.rpc;
+
+import io.quorate.statemachine.raft.NodeChannels;
+import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.wal.engine.ThreadOwner;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The source of all admin clients on a node. They carry the node's certificate, and the node owns their threads. Thread-safe. */
+public final class AdminConnector implements AutoCloseable {
+    private final Optional<TlsFiles> tls;
+    private final ThreadOwner threads;
+    private final NodeChannels shared;
+
+    public AdminConnector(Optional<TlsFiles> tls, ThreadOwner threads) {
+        this.tls = tls;
+        this.threads = threads;
+        this.shared = new NodeChannels(tls, Optional.empty());
+    }
+
+    /** Returns a client for single calls over the node's shared connections. It need not be closed; an interrupt ends a call. */
+    public AdminClient shared() {
+        return new AdminClient(shared, () -> {}, threads);
+    }
+
+    /**
+     * Opens separate connections for a workflow, which has its own timeout and remembers its cluster and whether it has changed
+     * something. The caller closes them, which also ends the calls in progress.
+     */
+    public ClusterCalls open(List<String> seeds, Duration timeout, Consumer<String> progress) {
+        NodeChannels own = new NodeChannels(tls, Optional.empty());
+        return new ClusterCalls(new AdminClient(own, own::close, threads), seeds, timeout, timeout, progress);
+    }
+
+    /** Closes the shared connections. */
+    @Override
+    public void close() {
+        shared.close();
+    }
+}

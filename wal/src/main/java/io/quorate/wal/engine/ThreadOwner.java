@@ -1,0 +1,278 @@
+package io.quorate.wal.engine;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Hands out named pools, timers and tasks, and ends those that are left when it stops. A part that may stop earlier than its owner
+ * takes a {@link #child}. All threads are daemons, and none starts before it has work. The threads of a pool or timer carry its name and
+ * a number. Thread-safe.
+ */
+public final class ThreadOwner {
+    /** A hung disk or application must not keep a node from closing. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
+    private static final long IDLE_SECONDS = 10;
+
+    /** What happens to work when its owner stops. */
+    public enum Stop {
+        /** Running work is interrupted, and queued work is dropped. An interrupt closes a file channel that the thread is using. */
+        INTERRUPT,
+        /** Running and queued work continues until it ends by itself. */
+        FINISH
+    }
+
+    private final Optional<ThreadOwner> parent;
+
+    /** The threads of this owner and its descendants that have been started and have not ended. */
+    private final Set<Owned> running = ConcurrentHashMap.newKeySet();
+
+    // Guarded by this. No other lock is taken while it is held.
+    private final Set<ThreadOwner> children = new LinkedHashSet<>();
+    private final Map<ExecutorService, Stop> executors = new LinkedHashMap<>();
+    private volatile boolean stopped;
+
+    /** Creates an owner that belongs to no other. The caller stops it. */
+    public ThreadOwner() {
+        this(Optional.empty());
+    }
+
+    private ThreadOwner(Optional<ThreadOwner> parent) {
+        this.parent = parent;
+    }
+
+    /** Returns an owner that stops with this one at the latest. This one awaits its threads even if it has stopped earlier. */
+    public synchronized ThreadOwner child() {
+        ThreadOwner child = new ThreadOwner(Optional.of(this));
+        if (stopped) {
+            child.stopped = true;
+        } else {
+            children.add(child);
+        }
+        return child;
+    }
+
+    /** Returns a pool whose threads stay when they are idle. Its queue has no bound. */
+    public ThreadPoolExecutor fixedPool(String name, int threads, Stop stop) {
+        return adopt(new Pool(name, threads, threads, new LinkedBlockingQueue<>()), stop);
+    }
+
+    /** Returns a pool whose threads end when they are idle. Its queue has no bound. */
+    public ThreadPoolExecutor pool(String name, int threads, Stop stop) {
+        return pool(name, threads, Integer.MAX_VALUE, stop);
+    }
+
+    /** Returns a pool whose threads end when they are idle. It rejects a task if {@code maxWaiting} already wait, which may be zero. */
+    public ThreadPoolExecutor pool(String name, int threads, int maxWaiting, Stop stop) {
+        Pool pool = maxWaiting == 0
+                ? new Pool(name, 0, threads, new SynchronousQueue<>())
+                : new Pool(name, threads, threads, new LinkedBlockingQueue<>(maxWaiting));
+        pool.allowCoreThreadTimeOut(true);
+        return adopt(pool, stop);
+    }
+
+    /** Returns a pool in which no task waits for another. The caller bounds the number of tasks. */
+    public ThreadPoolExecutor cachedPool(String name, Stop stop) {
+        return pool(name, Integer.MAX_VALUE, 0, stop);
+    }
+
+    /** Returns a timer with one thread. */
+    public ScheduledThreadPoolExecutor timer(String name, Stop stop) {
+        return timer(name, 1, stop);
+    }
+
+    /** Returns a timer. Once it is shut down, it drops the tasks that are not due. */
+    public ScheduledThreadPoolExecutor timer(String name, int threads, Stop stop) {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(threads, tasks(name, Stop.FINISH)) {
+            @Override
+            protected void terminated() {
+                forget(this);
+            }
+        };
+        timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        return adopt(timer, stop);
+    }
+
+    /** Shuts an executor down when this owner stops, or at once if it has stopped. The caller may shut it down earlier. */
+    public <E extends ExecutorService> E adopt(E executor, Stop stop) {
+        synchronized (this) {
+            if (!stopped) {
+                executors.put(executor, stop);
+                return executor;
+            }
+        }
+        shutDown(executor, stop);
+        return executor;
+    }
+
+    /**
+     * Returns a thread with exactly this name, which the caller starts. It runs even if the owner has stopped, because somebody may wait
+     * for its result; with {@link Stop#INTERRUPT}, it is then interrupted from the beginning.
+     */
+    public Thread task(String name, Stop stop, Runnable work) {
+        return new Owned(name, stop, work);
+    }
+
+    /** Returns a source of {@linkplain #task tasks} that are named by a prefix and a number. */
+    public ThreadFactory tasks(String prefix, Stop stop) {
+        AtomicInteger number = new AtomicInteger();
+        return work -> task(prefix + "-" + number.incrementAndGet(), stop, work);
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    /**
+     * Stops everything without waiting; may be repeated. Children go first, because they may use their parent's pools. Timers follow,
+     * because they feed pools, then pools and tasks.
+     */
+    public void stop() {
+        List<ThreadOwner> parts;
+        Map<ExecutorService, Stop> left;
+        synchronized (this) {
+            if (stopped) {
+                return;
+            }
+            stopped = true;
+            parts = new ArrayList<>(children);
+            left = new LinkedHashMap<>(executors);
+            executors.clear();
+        }
+        parts.forEach(ThreadOwner::stop);
+        left.forEach((executor, stop) -> {
+            if (executor instanceof ScheduledExecutorService) {
+                shutDown(executor, stop);
+            }
+        });
+        left.forEach(ThreadOwner::shutDown);
+        running.stream()
+                .filter(thread -> thread.owner() == this && thread.stop == Stop.INTERRUPT)
+                .forEach(Thread::interrupt);
+        parent.ifPresent(owner -> owner.forget(this));
+    }
+
+    /** An executor that its user has shut down keeps the way in which that was done. */
+    private static void shutDown(ExecutorService executor, Stop stop) {
+        if (executor.isShutdown()) {
+            return;
+        }
+        if (stop == Stop.INTERRUPT) {
+            executor.shutdownNow();
+        } else {
+            executor.shutdown();
+        }
+    }
+
+    private synchronized void forget(ExecutorService executor) {
+        executors.remove(executor);
+    }
+
+    private synchronized void forget(ThreadOwner child) {
+        children.remove(child);
+    }
+
+    /**
+     * Stops everything, and waits up to two seconds for all threads but the caller's. An interrupt ends the wait.
+     *
+     * @return the sorted names of the threads that still run
+     */
+    public List<String> stopAndAwait() {
+        stop();
+        long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+        try {
+            for (List<Owned> left = others(); !left.isEmpty() && deadline - System.nanoTime() > 0; left = others()) {
+                for (Thread thread : left) {
+                    TimeUnit.NANOSECONDS.timedJoin(thread, deadline - System.nanoTime());
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return others().stream().map(Thread::getName).sorted().toList();
+    }
+
+    private List<Owned> others() {
+        return running.stream()
+                .filter(thread -> thread != Thread.currentThread())
+                .toList();
+    }
+
+    private void began(Owned thread) {
+        running.add(thread);
+        parent.ifPresent(owner -> owner.began(thread));
+    }
+
+    private void ended(Owned thread) {
+        running.remove(thread);
+        parent.ifPresent(owner -> owner.ended(thread));
+    }
+
+    /** The pool itself interrupts its threads, if they are to be interrupted. */
+    private final class Pool extends ThreadPoolExecutor {
+        Pool(String name, int core, int max, BlockingQueue<Runnable> queue) {
+            super(core, max, IDLE_SECONDS, TimeUnit.SECONDS, queue, tasks(name, Stop.FINISH));
+        }
+
+        @Override
+        protected void terminated() {
+            forget(this);
+        }
+    }
+
+    /** The owner knows a thread from its start, so one that is never started needs no cleanup. */
+    private final class Owned extends Thread {
+        private final Stop stop;
+
+        Owned(String name, Stop stop, Runnable work) {
+            super(work, name);
+            this.stop = stop;
+            setDaemon(true);
+        }
+
+        ThreadOwner owner() {
+            return ThreadOwner.this;
+        }
+
+        @Override
+        public synchronized void start() {
+            began(this);
+            try {
+                super.start();
+            } finally {
+                if (getState() == State.NEW || getState() == State.TERMINATED) {
+                    ended(this);
+                }
+            }
+        }
+
+        @Override
+        public void run() {
+            try {
+                if (stopped && stop == Stop.INTERRUPT) {
+                    interrupt();
+                }
+                super.run();
+            } finally {
+                ended(this);
+            }
+        }
+    }
+}
