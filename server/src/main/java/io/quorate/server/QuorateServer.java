@@ -1,6 +1,5 @@
 package io.quorate.server;
 
-import io.quorate.wal.engine.ThreadOwner;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.Failover;
 import io.quorate.failover.backup.BackupScheduler;
@@ -29,6 +28,7 @@ import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -61,8 +61,8 @@ public final class QuorateServer implements AutoCloseable {
     private final MetricsPage samples;
     private final UsageMetrics usage;
 
-/** Owns the work that also runs while the node does not serve. */
-private final ThreadOwner threads = new ThreadOwner();
+    /** Owns the work that also runs while the node does not serve. */
+    private final ThreadOwner threads = new ThreadOwner();
 
     private final MetricRegistry metrics = new ExportedRegistry();
     private final ClusterApi api = new ClusterApi();
@@ -227,7 +227,7 @@ private final ThreadOwner threads = new ThreadOwner();
         } finally {
             http.ifPresent(NodeHttpServer::close);
             probes.ifPresent(NodeHttpServer::close);
-threads.stopAndAwait();
+            threads.stopAndAwait();
         }
     }
 

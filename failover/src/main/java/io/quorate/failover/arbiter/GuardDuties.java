@@ -1,12 +1,12 @@
 package io.quorate.failover.arbiter;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Ordering;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ final class GuardDuties implements AutoCloseable {
 
     GuardDuties(ModuleContext node) {
         this.node = node;
-this.workers = node.threads().cachedPool("arbiter-call", Stop.INTERRUPT);
+        this.workers = node.threads().cachedPool("arbiter-call", Stop.INTERRUPT);
     }
 
     synchronized void start() {
@@ -77,7 +77,7 @@ this.workers = node.threads().cachedPool("arbiter-call", Stop.INTERRUPT);
     }
 
     private GuardDuty begin(GuardedShard shard, GuardTerms terms) {
-        
+
         return terms.stage() == GuardStage.PRIMARY
                 ? new LeaseKeeper(shard, terms, node.connector())
                 : new TakeoverDriver(shard, terms, node.connector(), node.losses());

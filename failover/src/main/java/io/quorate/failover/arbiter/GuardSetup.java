@@ -2,7 +2,6 @@ package io.quorate.failover.arbiter;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Guard;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
@@ -13,6 +12,7 @@ import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.ClusterId;

@@ -1,6 +1,5 @@
 package io.quorate.failover.arbiter;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.GuardTerms;
@@ -8,6 +7,7 @@ import io.quorate.failover.arbiter.core.LeaseTiming;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;

@@ -1,8 +1,8 @@
 package io.quorate.failover.arbiter;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;

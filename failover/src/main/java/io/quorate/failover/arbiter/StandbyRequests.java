@@ -2,7 +2,6 @@ package io.quorate.failover.arbiter;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Guard;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
@@ -10,6 +9,7 @@ import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -63,7 +63,10 @@ record StandbyRequests(GuardDuties duties, AdminConnector connector) {
             SiteLink.at(
                     "arbiter",
                     () -> SiteLink.callOnce(
-                            terms.arbiter(), connector, ArbiterProtocol.RECORD_POLL, Ballot.of(terms, terms.arbiter())));
+                            terms.arbiter(),
+                            connector,
+                            ArbiterProtocol.RECORD_POLL,
+                            Ballot.of(terms, terms.arbiter())));
             shard.swap(
                     present.map(GuardTerms::guard).orElseGet(shard::guardWithoutTerms),
                     terms.at(GuardStage.WATCHING).guard());

@@ -1,6 +1,5 @@
 package io.quorate.failover.arbiter;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.failover.arbiter.ArbiterProtocol.Ballot;
 import io.quorate.failover.arbiter.ArbiterProtocol.Voted;
 import io.quorate.failover.arbiter.core.ArbiterRecord;
@@ -13,6 +12,7 @@ import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LossOps;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.service.AdminException;

@@ -1,13 +1,13 @@
 package io.quorate.failover.backup;
 
-import io.quorate.statemachine.node.NodeModules;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -131,8 +131,7 @@ final class ScheduleLoop {
     }
 
     private UnaryOperator<StoredSchedule> run(StoredSchedule schedule) {
-        try (ClusterAdmin admin =
-                NodeModules.admin(node, TIMEOUT, log::debug)) {
+        try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {
             BackupResult result = ScheduledRun.run(admin, places, schedule);
             BackupInfo backup = result.backup();
             log.info("[{}] backup {} is written to {}", node.self().node(), backup.number(), schedule.place());

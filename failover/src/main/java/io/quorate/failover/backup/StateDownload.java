@@ -1,6 +1,5 @@
 package io.quorate.failover.backup;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -9,6 +8,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
@@ -45,7 +45,7 @@ final class StateDownload implements AutoCloseable {
         this.shard = shard;
         this.address = address;
         this.id = id;
-this.writer = calls.threads().pool("backup-writer", 1, Stop.FINISH);
+        this.writer = calls.threads().pool("backup-writer", 1, Stop.FINISH);
     }
 
     /** Returns nothing if the shard has no state yet. */

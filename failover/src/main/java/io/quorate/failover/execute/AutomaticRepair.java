@@ -1,6 +1,5 @@
 package io.quorate.failover.execute;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
@@ -18,6 +17,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -71,7 +71,8 @@ final class AutomaticRepair {
         unfinished.retainAll(suspected);
         ClusterRepair.Targets targets = led.map(UnfinishedChanges::targets).orElse(ClusterRepair.Targets.ANY);
         if (wiped || !unfinished.isEmpty() || !node.shards().damaged().reasons().isEmpty()) {
-            worker = Optional.of(node.threads().task("failover repair", Stop.INTERRUPT, () -> run(wiped, unfinished, targets)));
+            worker = Optional.of(
+                    node.threads().task("failover repair", Stop.INTERRUPT, () -> run(wiped, unfinished, targets)));
             worker.get().start();
         }
     }
@@ -172,6 +173,5 @@ final class AutomaticRepair {
 
     synchronized void close() {
         closed = true;
-        
     }
 }

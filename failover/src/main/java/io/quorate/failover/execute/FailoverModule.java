@@ -4,7 +4,6 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.execute.FailoverJson.Decision;
 import io.quorate.failover.execute.FailoverJson.History;
 import io.quorate.failover.execute.FailoverJson.Plan;
@@ -25,6 +24,7 @@ import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.ScheduledExecutorService;
@@ -83,8 +83,7 @@ public final class FailoverModule implements NodeModule {
     public void start(ModuleContext node) {
         FailoverStore store = new FailoverStore(node);
         PlannerLoop loop = new PlannerLoop(node, health, store, counts);
-        ScheduledExecutorService timer =
-                node.threads().timer("failover-planner", Stop.FINISH);
+        ScheduledExecutorService timer = node.threads().timer("failover-planner", Stop.FINISH);
         shutdown = loop::close;
         node.serve(STATUS, request -> {
             FailoverTransaction now = store.read();

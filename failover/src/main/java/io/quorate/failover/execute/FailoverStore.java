@@ -1,11 +1,11 @@
 package io.quorate.failover.execute;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,7 +24,7 @@ final class FailoverStore {
 
     FailoverStore(ModuleContext node) {
         this.node = node;
-this.writer = node.threads().pool("failover-store", 1, MAX_WAITING, Stop.FINISH);
+        this.writer = node.threads().pool("failover-store", 1, MAX_WAITING, Stop.FINISH);
     }
 
     /** Reads linearizably, which a deposed leader cannot. */
@@ -65,6 +65,4 @@ this.writer = node.threads().pool("failover-store", 1, MAX_WAITING, Stop.FINISH)
         transaction.commit();
         return transaction.ledger();
     }
-
-    
 }

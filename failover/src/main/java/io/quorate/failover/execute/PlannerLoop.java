@@ -1,6 +1,5 @@
 package io.quorate.failover.execute;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.monitor.HealthSource;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
@@ -17,6 +16,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -122,7 +122,8 @@ final class PlannerLoop {
         orders.stop().forEach(this::interrupt);
         for (FailoverAction action : orders.start()) {
             log.info("[{}] {}, because {}", node.self().node(), action.summary(), action.reason());
-            Thread worker = node.threads().task("failover " + action.subject(), Stop.FINISH, () -> execute(input, action));
+            Thread worker =
+                    node.threads().task("failover " + action.subject(), Stop.FINISH, () -> execute(input, action));
             workers.put(action, worker);
             worker.start();
         }

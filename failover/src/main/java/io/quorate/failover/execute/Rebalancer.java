@@ -1,6 +1,5 @@
 package io.quorate.failover.execute;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.plan.ClusterInventory.RegisteredNode;
 import io.quorate.failover.plan.FailoverDecision;
@@ -21,6 +20,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -68,7 +68,8 @@ final class Rebalancer {
                         && now.policy().rebalance()
                         && now.ledger().open().isEmpty());
         if (wanted.isPresent() && ordering.compareAndSet(false, true)) {
-            node.threads().task("failover rebalance", Stop.FINISH, () -> {
+            node.threads()
+                    .task("failover rebalance", Stop.FINISH, () -> {
                         try {
                             loop.rebalance(new RebalanceOrder(false, space(wanted.get(), true), Set.of()));
                         } finally {
@@ -120,8 +121,7 @@ final class Rebalancer {
             return reports;
         }
         Map<PeerId, Space> found = new HashMap<>();
-        try (ClusterAdmin admin =
-                NodeModules.admin(node, TIMEOUT, line -> {})) {
+        try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, line -> {})) {
             ClusterCalls calls = NodeModules.calls(admin);
             input.cluster().nodes().stream()
                     .filter(other -> input.health().stateOf(other.peer()) != Health.FAILED)

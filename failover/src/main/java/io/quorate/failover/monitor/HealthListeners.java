@@ -1,10 +1,10 @@
 package io.quorate.failover.monitor;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.HealthEvent;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Logs events and calls listeners on a thread of its own, so that neither can delay the detector. Thread-safe. */
-final class HealthListeners  {
+final class HealthListeners {
     private static final Logger log = LoggerFactory.getLogger(HealthListeners.class);
     private static final int MAX_WAITING_EVENTS = 16_384;
 
@@ -26,12 +26,12 @@ final class HealthListeners  {
 
     HealthListeners(NodeId self) {
         this.self = self;
-        }
+    }
 
-/** Must be called before the first event is published. */
-void start(ThreadOwner threads) {
-thread = threads.pool(self + "-health-events", 1, MAX_WAITING_EVENTS, Stop.INTERRUPT);
-thread.setRejectedExecutionHandler((task, executor) -> dropped.incrementAndGet());
+    /** Must be called before the first event is published. */
+    void start(ThreadOwner threads) {
+        thread = threads.pool(self + "-health-events", 1, MAX_WAITING_EVENTS, Stop.INTERRUPT);
+        thread.setRejectedExecutionHandler((task, executor) -> dropped.incrementAndGet());
     }
 
     void add(Consumer<HealthEvent> listener) {
@@ -68,6 +68,4 @@ thread.setRejectedExecutionHandler((task, executor) -> dropped.incrementAndGet()
             }
         }
     }
-
-    
 }

@@ -35,7 +35,7 @@ public final class HealthMonitor implements NodeModule, HealthSource {
         node.serve(HEALTH, request -> HealthJson.write(report())); // first, because it refuses a second monitor
         node.addToStatus(() -> HealthJson.write(report()));
         listeners.start(node.threads());
-MonitorLoop loop = new MonitorLoop(node, settings, listeners);
+        MonitorLoop loop = new MonitorLoop(node, settings, listeners);
         running = Optional.of(loop);
         loop.start();
     }
@@ -44,7 +44,6 @@ MonitorLoop loop = new MonitorLoop(node, settings, listeners);
     public void stop() {
         running.ifPresent(MonitorLoop::close);
         running = Optional.empty();
-        
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.quorate.failover.monitor;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.detector.HealthDetector;
 import io.quorate.failover.detector.HealthReport;
 import io.quorate.failover.detector.HealthSettings;
@@ -11,6 +10,7 @@ import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -70,9 +70,9 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
 
     /** Tasks that arrive after the close are dropped. */
     private static ScheduledExecutorService timer(ModuleContext node, int threads, String name) {
-ScheduledThreadPoolExecutor timer = node.threads().timer(name, threads, Stop.INTERRUPT);
-timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-return timer;
+        ScheduledThreadPoolExecutor timer = node.threads().timer(name, threads, Stop.INTERRUPT);
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        return timer;
     }
 
     void start() {
@@ -152,7 +152,7 @@ return timer;
     public void close() {
         loop.shutdownNow();
         workers.shutdownNow();
-        
+
         try {
             workers.awaitTermination(1, TimeUnit.SECONDS);
         } catch (InterruptedException e) {

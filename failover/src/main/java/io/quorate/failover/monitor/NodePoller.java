@@ -1,7 +1,5 @@
 package io.quorate.failover.monitor;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.detector.HealthDetector;
 import io.quorate.failover.detector.PollResult;
@@ -9,8 +7,10 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.net.ConnectionProblem;
+import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import java.net.ConnectException;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +18,7 @@ import java.util.concurrent.ExecutorService;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /** Makes polls and interprets their failures. Thread-safe; never blocks. */
-final class NodePoller  {
+final class NodePoller {
     private final PeerId self;
     private final PeerTransport transport;
     private final AdminClient admin;
@@ -27,7 +27,7 @@ final class NodePoller  {
     private final ExecutorService greeters;
 
     NodePoller(ModuleContext node, PeerTransport transport) {
-this.self = node.self();
+        this.self = node.self();
         this.transport = transport;
         this.admin = node.connector().shared();
         this.greeters = node.threads().cachedPool(self.node() + "-health-hello", Stop.INTERRUPT);
@@ -78,6 +78,4 @@ this.self = node.self();
                 status.getCause() instanceof ConnectException ? HealthCause.REFUSED : HealthCause.SILENT,
                 "it cannot be reached: " + ConnectionProblem.of(status, true).text());
     }
-
-    
 }

@@ -1,12 +1,12 @@
 package io.quorate.failover.procedure;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package io.quorate.gossip.engine;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -22,7 +22,8 @@ record GossipThreads(
         ExecutorService disk,
         ExecutorService readers,
         ExecutorService uploads,
-        ExecutorService downloads, ThreadOwner owner) {
+        ExecutorService downloads,
+        ThreadOwner owner) {
     private static final int DISK_THREADS = 8;
     private static final int READER_THREADS = 4;
     private static final int MAX_WAITING_UPLOADS = 64;
@@ -30,7 +31,8 @@ record GossipThreads(
     static GossipThreads create(String node, ThreadOwner parent) {
         ThreadOwner owner = parent.child();
         int loops = Math.max(4, Runtime.getRuntime().availableProcessors());
-        ThreadPoolExecutor uploads = owner.pool(node + "-gossip-upload", READER_THREADS, MAX_WAITING_UPLOADS, Stop.FINISH);
+        ThreadPoolExecutor uploads =
+                owner.pool(node + "-gossip-upload", READER_THREADS, MAX_WAITING_UPLOADS, Stop.FINISH);
         uploads.setRejectedExecutionHandler((task, pool) -> {
             throw new RejectedExecutionException(
                     pool.isShutdown()

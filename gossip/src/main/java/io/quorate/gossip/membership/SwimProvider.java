@@ -1,11 +1,11 @@
 package io.quorate.gossip.membership;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.MembershipProvider;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.membership.MembershipPreset;
 import io.quorate.wal.membership.MembershipService;
@@ -21,9 +21,15 @@ public final class SwimProvider implements MembershipProvider {
 
     @Override
     public MembershipService start(
-            ClusterId cluster, PeerId self, String address, MembershipPreset preset, PeerTransport transport, ThreadOwner threads) {
-MessageSeal seal = new MessageSeal(cluster, Optional.empty());
-        SwimShell shell = new SwimShell(self, address, SwimSettings.of(preset), seal, new Streams(transport), threads.child());
+            ClusterId cluster,
+            PeerId self,
+            String address,
+            MembershipPreset preset,
+            PeerTransport transport,
+            ThreadOwner threads) {
+        MessageSeal seal = new MessageSeal(cluster, Optional.empty());
+        SwimShell shell =
+                new SwimShell(self, address, SwimSettings.of(preset), seal, new Streams(transport), threads.child());
         transport.serve(new Receiver(shell));
         shell.start();
         return shell;

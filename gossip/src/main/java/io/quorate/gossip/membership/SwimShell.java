@@ -1,11 +1,11 @@
 package io.quorate.gossip.membership;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimCore;
 import io.quorate.gossip.swim.SwimOutput;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.membership.Member;
@@ -61,14 +61,14 @@ final class SwimShell implements MembershipService {
     private volatile boolean closed;
 
     /** @param threads is stopped when this member is closed */
-SwimShell(PeerId self, String address, SwimSettings settings, MessageSeal seal, Link link, ThreadOwner threads) {
-this.threads = threads;
+    SwimShell(PeerId self, String address, SwimSettings settings, MessageSeal seal, Link link, ThreadOwner threads) {
+        this.threads = threads;
         this.self = self;
         this.tickMillis = settings.tickMillis();
         this.core = new SwimCore(self, address, settings, new SplittableRandom(), nowMillis());
         this.seal = seal;
         this.link = link;
-        
+
         this.listenerThreads = threads.cachedPool(self.node() + "-swim-listener", Stop.FINISH);
     }
 
@@ -212,7 +212,7 @@ this.threads = threads;
             step(core::leave);
         } finally {
             closed = true;
-            
+
             feeds.values().forEach(ListenerFeed::cancel);
             threads.stop();
             link.close();

@@ -1,10 +1,10 @@
 package io.quorate.gossip.membership;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.membership.Member;
 import io.quorate.wal.membership.MembershipService;
@@ -37,8 +37,9 @@ public final class UdpMembership {
         MessageSeal seal = new MessageSeal(cluster, Optional.of(key));
         DatagramSocket socket = bind(Member.checkAddress(address));
         ThreadOwner threads = new ThreadOwner();
-SwimShell shell = new SwimShell(self, address, settings, seal, new Datagrams(socket), threads);
-        threads.task(self.node() + "-swim-udp", Stop.FINISH, () -> listen(socket, shell)).start();
+        SwimShell shell = new SwimShell(self, address, settings, seal, new Datagrams(socket), threads);
+        threads.task(self.node() + "-swim-udp", Stop.FINISH, () -> listen(socket, shell))
+                .start();
         shell.start();
         return shell;
     }

@@ -3,7 +3,6 @@ package io.quorate.gossip.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.conflict.MemoryKeyStore;
 import io.quorate.gossip.replication.Message;
@@ -20,6 +19,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ReplicaRoster;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;

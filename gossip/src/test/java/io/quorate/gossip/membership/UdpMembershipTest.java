@@ -7,11 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.gossip.swim.SwimMessage;
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
@@ -140,8 +140,12 @@ class UdpMembershipTest {
 
     @Test
     void aFloodIsDroppedAndCountedAndTheMemberGoesOn() {
-        SwimShell shell =
-                new SwimShell(peer(2), "h:2", FAST, new MessageSeal(CLUSTER, Optional.empty()), new SwimShell.Link() {
+        SwimShell shell = new SwimShell(
+                peer(2),
+                "h:2",
+                FAST,
+                new MessageSeal(CLUSTER, Optional.empty()),
+                new SwimShell.Link() {
                     @Override
                     public boolean send(String address, Bytes message) {
                         return false;
@@ -150,8 +154,9 @@ class UdpMembershipTest {
                     @Override
                     public int messageBytes() {
                         return 1400;
-}
-}, new ThreadOwner());
+                    }
+                },
+                new ThreadOwner());
         started.add(shell);
         shell.deliver(Bytes.wrap(new byte[MessageSeal.MAX_BYTES + 1]));
         for (int i = 0; i < 2_000; i++) {

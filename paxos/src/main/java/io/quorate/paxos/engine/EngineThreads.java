@@ -1,9 +1,9 @@
 package io.quorate.paxos.engine;
 
-import io.quorate.wal.engine.ThreadOwner;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.RunningClock;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,7 +19,7 @@ final class EngineThreads {
     private static final int MAX_DOWNLOADS = 4;
 
     private final ThreadOwner owner;
-private final RunningClock clock;
+    private final RunningClock clock;
     private final ScheduledThreadPoolExecutor timer;
     private final ExecutorService loops;
     private final ExecutorService downloads;
@@ -32,14 +32,14 @@ private final RunningClock clock;
         String name = "paxos-" + self.node();
         int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
         owner = parent.child();
-timer = owner.timer(name + "-timer", Stop.INTERRUPT);
-timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
-loops = owner.pool(name + "-loop", Math.min(cores, MAX_LOOPS), Stop.FINISH);
-replicaClock = new ReplicaClock(this::now, loops);
-downloads = owner.pool(name + "-download", MAX_DOWNLOADS, Stop.FINISH);
-apply = new WorkerPool(owner, name + "-apply", cores);
-workers = new WorkerPool(owner, name + "-worker", Math.min(cores, MAX_LOOPS));
-}
+        timer = owner.timer(name + "-timer", Stop.INTERRUPT);
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        loops = owner.pool(name + "-loop", Math.min(cores, MAX_LOOPS), Stop.FINISH);
+        replicaClock = new ReplicaClock(this::now, loops);
+        downloads = owner.pool(name + "-download", MAX_DOWNLOADS, Stop.FINISH);
+        apply = new WorkerPool(owner, name + "-apply", cores);
+        workers = new WorkerPool(owner, name + "-worker", Math.min(cores, MAX_LOOPS));
+    }
 
     /** Returns the milliseconds since the engine started, without those in which the process was paused. */
     long now() {

@@ -81,7 +81,7 @@ final class PaxosEngine implements ConsensusEngine {
         AcceptorLog acceptorLog = opener.open();
         acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
         EngineThreads threads = new EngineThreads(node.self(), tickMillis(node), node.threads());
-PeerNetwork network = new PeerNetwork(node, threads);
+        PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
                 node,
                 threads,
@@ -96,8 +96,9 @@ PeerNetwork network = new PeerNetwork(node, threads);
     static PaxosEngine start(EngineContext node) throws IOException {
         return start(
                 node,
-                () -> AcceptorLog.open(node.directory().resolve(LOG_DIRECTORY), node.cluster(), node.self(), node.threads()),
-Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+                () -> AcceptorLog.open(
+                        node.directory().resolve(LOG_DIRECTORY), node.cluster(), node.self(), node.threads()),
+                Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
     }
 
     /** Starts an engine whose replicas shrink their windows while they together hold more than {@code memoryBytes}. */

@@ -30,13 +30,13 @@ final class WorkerPool implements Executor {
     @Override
     public void execute(Runnable task) {
         pool.execute(() -> {
-runningSince.put(Thread.currentThread(), System.nanoTime());
-try {
-task.run();
-} finally {
-runningSince.remove(Thread.currentThread());
-}
-});
+            runningSince.put(Thread.currentThread(), System.nanoTime());
+            try {
+                task.run();
+            } finally {
+                runningSince.remove(Thread.currentThread());
+            }
+        });
     }
 
     /** Adapts the number of threads. One thread calls this every few milliseconds. */
@@ -55,6 +55,4 @@ runningSince.remove(Thread.currentThread());
             pool.setMaximumPoolSize(wanted);
         }
     }
-
-    
 }

@@ -1,11 +1,11 @@
 package io.quorate.paxos.storage;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.storage.StoredRecord.GroupState;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.io.DurabilityException;
 import io.quorate.wal.io.DurableFiles;
@@ -40,9 +40,13 @@ public final class AcceptorLog implements Closeable {
     }
 
     private AcceptorLog(AcceptorFiles files, Limits limits, ThreadOwner threads) {
-this.files = files;
-        this.writer = new BatchWriter(files, limits.maxQueuedBytes(), limits.timeout(), cause -> open.values()
-                .forEach(log -> log.fail(cause)), threads);
+        this.files = files;
+        this.writer = new BatchWriter(
+                files,
+                limits.maxQueuedBytes(),
+                limits.timeout(),
+                cause -> open.values().forEach(log -> log.fail(cause)),
+                threads);
     }
 
     /**
@@ -51,7 +55,8 @@ this.files = files;
      *
      * @throws AcceptorLogException if anything but the unsynced end is damaged or missing, or if the log is another node's
      */
-    public static AcceptorLog open(Path directory, ClusterId cluster, PeerId self, ThreadOwner threads) throws AcceptorLogException {
+    public static AcceptorLog open(Path directory, ClusterId cluster, PeerId self, ThreadOwner threads)
+            throws AcceptorLogException {
         try {
             DurableFiles.createDirectories(directory);
         } catch (DurabilityException e) {
@@ -61,9 +66,11 @@ this.files = files;
     }
 
     /** Opens the log in a directory that exists. */
-    public static AcceptorLog open(Directory directory, ClusterId cluster, PeerId self, Limits limits, ThreadOwner threads)
+    public static AcceptorLog open(
+            Directory directory, ClusterId cluster, PeerId self, Limits limits, ThreadOwner threads)
             throws AcceptorLogException {
-        AcceptorLog log = new AcceptorLog(new AcceptorFiles(directory, cluster, self, limits.segmentBytes()), limits, threads);
+        AcceptorLog log =
+                new AcceptorLog(new AcceptorFiles(directory, cluster, self, limits.segmentBytes()), limits, threads);
         log.writer.start();
         return log;
     }

@@ -1,9 +1,9 @@
 package io.quorate.paxos.storage;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.storage.AcceptorLogException.Reason;
 import io.quorate.paxos.storage.StoredRecord.Encoded;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -104,8 +104,13 @@ final class BatchWriter {
      * @param timeout for the calls that block
      * @param onFatal hears on the writer's thread that nothing will be written any more
      */
-    BatchWriter(AcceptorFiles files, long maxQueuedBytes, Duration timeout, Consumer<AcceptorLogException> onFatal, ThreadOwner threads) {
-this.thread = threads.task("paxos-acceptor-log", Stop.FINISH, this::run);
+    BatchWriter(
+            AcceptorFiles files,
+            long maxQueuedBytes,
+            Duration timeout,
+            Consumer<AcceptorLogException> onFatal,
+            ThreadOwner threads) {
+        this.thread = threads.task("paxos-acceptor-log", Stop.FINISH, this::run);
         this.files = files;
         this.maxQueuedBytes = maxQueuedBytes;
         this.timeout = timeout;
@@ -113,7 +118,7 @@ this.thread = threads.task("paxos-acceptor-log", Stop.FINISH, this::run);
     }
 
     void start() {
-        
+
         thread.start();
     }
 

@@ -86,8 +86,8 @@ final class LinkedEngines implements AutoCloseable {
 
     Node start(Peer peer, Directory disk, long memoryBytes) throws IOException {
         Node node = new Node(peer);
-        node.engine =
-                PaxosEngine.start(node, () -> AcceptorLog.open(disk, CLUSTER, peer.id(), SMALL_SEGMENTS, node.threads()), memoryBytes);
+        node.engine = PaxosEngine.start(
+                node, () -> AcceptorLog.open(disk, CLUSTER, peer.id(), SMALL_SEGMENTS, node.threads()), memoryBytes);
         running.put(peer.address(), node);
         return node;
     }

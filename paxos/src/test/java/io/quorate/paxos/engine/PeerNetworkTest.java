@@ -2,11 +2,11 @@ package io.quorate.paxos.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.wire.Packet;
 import io.quorate.topology.Peer;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -11,12 +11,12 @@ import static io.quorate.paxos.storage.Records.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Recovered;
 import io.quorate.paxos.core.Vote;
 import io.quorate.paxos.storage.AcceptorLogException.Reason;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,7 +67,8 @@ class AcceptorLogTest {
     }
 
     private AcceptorLog open(int segmentBytes, Duration timeout) throws IOException {
-        return AcceptorLog.open(disk, CLUSTER, SELF, new AcceptorLog.Limits(segmentBytes, QUEUE_BYTES, timeout), new ThreadOwner());
+        return AcceptorLog.open(
+                disk, CLUSTER, SELF, new AcceptorLog.Limits(segmentBytes, QUEUE_BYTES, timeout), new ThreadOwner());
     }
 
     private void restart() throws IOException {
@@ -254,7 +255,8 @@ class AcceptorLogTest {
         log.close();
         AcceptorFiles files = new AcceptorFiles(disk, CLUSTER, SELF, SEGMENT_BYTES);
         CompletableFuture<AcceptorLogException> ended = new CompletableFuture<>();
-        BatchWriter writer = new BatchWriter(files, QUEUE_BYTES, Duration.ofMillis(50), ended::complete, new ThreadOwner());
+        BatchWriter writer =
+                new BatchWriter(files, QUEUE_BYTES, Duration.ofMillis(50), ended::complete, new ThreadOwner());
         writer.start();
         Optional<StoredRecord.Encoded> record =
                 Optional.of(StoredRecord.of(A, FIRST).encode());

@@ -1,11 +1,11 @@
 package io.quorate.server.api;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.node.ChangeReader;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -43,12 +43,13 @@ final class ChangeFeed {
     private record Read(Optional<ChangePosition> after, boolean waits) {}
 
     /** @param cachedListener is told of each page that stays until it is {@linkplain #evict evicted} */
-    ChangeFeed(ChangeReader reader, boolean isKv, BiConsumer<ChangeFeed, ChangePage> cachedListener, ThreadOwner threads) {
+    ChangeFeed(
+            ChangeReader reader, boolean isKv, BiConsumer<ChangeFeed, ChangePage> cachedListener, ThreadOwner threads) {
         this.reader = reader;
         this.isKv = isKv;
         this.cachedListener = cachedListener;
-this.live = threads.pool("http-changes", 1, Stop.INTERRUPT);
-this.lagging = threads.pool("http-changes", 1, Stop.INTERRUPT);
+        this.live = threads.pool("http-changes", 1, Stop.INTERRUPT);
+        this.lagging = threads.pool("http-changes", 1, Stop.INTERRUPT);
     }
 
     /** Returns where a watcher starts, once the shard has confirmed that it can be read from there. */

@@ -1,12 +1,12 @@
 package io.quorate.server.api;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ChangeReader;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
@@ -28,7 +28,7 @@ final class ChangeFeeds implements AutoCloseable {
     private record Cached(ChangeFeed feed, ChangePage page) {}
 
     private final Supplier<ClusterAdmin> connect;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
 
     /** Its queue holds at most one task for each watcher. */
     private final ExecutorService senders;
@@ -41,9 +41,9 @@ private final ThreadOwner threads;
     private Optional<ClusterAdmin> admin = Optional.empty();
 
     ChangeFeeds(Supplier<ClusterAdmin> connect, ThreadOwner threads) {
-this.connect = connect;
-this.threads = threads;
-this.senders = threads.fixedPool("http-watchers", 2, Stop.FINISH);
+        this.connect = connect;
+        this.threads = threads;
+        this.senders = threads.fixedPool("http-watchers", 2, Stop.FINISH);
     }
 
     Executor senders() {
@@ -65,7 +65,8 @@ this.senders = threads.fixedPool("http-watchers", 2, Stop.FINISH);
                 absent -> new ChangeFeed(
                         new ChangeReader(admin.orElseThrow(), shard, slot),
                         shard.application().equals(KvApplication.NAME),
-                        this::cached, threads));
+                        this::cached,
+                        threads));
         watchers.merge(feed, 1, Integer::sum);
         return feed;
     }

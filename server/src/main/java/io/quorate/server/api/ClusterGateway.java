@@ -1,7 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.statemachine.node.NodeModules;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
@@ -14,11 +12,13 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -62,12 +62,13 @@ final class ClusterGateway implements AutoCloseable {
         this.node = node;
         this.survey = new TopologySurvey(node);
         this.changes = new ChangeFeeds(() -> openAdmin(KEY_TIMEOUT), node.threads());
-this.lookups = node.threads().pool("http-lookup", MAX_LOOKUPS, 0, Stop.INTERRUPT);
-}
+        this.lookups = node.threads().pool("http-lookup", MAX_LOOKUPS, 0, Stop.INTERRUPT);
+    }
 
-private ClusterAdmin openAdmin(Duration timeout) {
-return NodeModules.admin(node, List.copyOf(survey.addresses()), timeout, progress -> {}).bindTo(node.cluster());
-}
+    private ClusterAdmin openAdmin(Duration timeout) {
+        return NodeModules.admin(node, List.copyOf(survey.addresses()), timeout, progress -> {})
+                .bindTo(node.cluster());
+    }
 
     static HttpProblem notServing() {
         return new HttpProblem(
@@ -196,7 +197,7 @@ return NodeModules.admin(node, List.copyOf(survey.addresses()), timeout, progres
     public synchronized void close() {
         closed = true;
         targets.clear();
-        
+
         changes.close();
         survey.close();
         clients.forEach(QuorateClient::close);

@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
@@ -19,6 +18,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import java.time.Duration;
@@ -76,8 +76,8 @@ final class TopologySurvey implements AutoCloseable {
     TopologySurvey(ModuleContext node) {
         this.node = node;
         this.calls = node.connector().open(List.of(node.address()), ClusterCalls.STEP, progress -> {});
-this.threads = calls.threads().cachedPool("http-survey", Stop.INTERRUPT);
-this.planner = new RepeatedCall<>(threads, System::nanoTime);
+        this.threads = calls.threads().cachedPool("http-survey", Stop.INTERRUPT);
+        this.planner = new RepeatedCall<>(threads, System::nanoTime);
         calls.binding().bind(node.cluster());
     }
 
@@ -222,7 +222,7 @@ this.planner = new RepeatedCall<>(threads, System::nanoTime);
 
     @Override
     public void close() {
-        
+
         calls.close();
     }
 }

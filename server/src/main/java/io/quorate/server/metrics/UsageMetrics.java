@@ -1,8 +1,5 @@
 package io.quorate.server.metrics;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
-import java.util.concurrent.ThreadFactory;
 import com.codahale.metrics.Histogram;
 import com.codahale.metrics.Metric;
 import com.codahale.metrics.Sampling;
@@ -17,6 +14,8 @@ import io.quorate.statemachine.metrics.RecentSnapshot;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +25,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -45,7 +45,7 @@ public final class UsageMetrics implements NodeModule {
     private static final long WAIT_MILLIS = 50;
 
     private final Path dataDirectory;
-private final ThreadFactory measurers;
+    private final ThreadFactory measurers;
     private final String version = readVersion();
     private final long startNanos = System.nanoTime();
     private final AtomicBoolean measuring = new AtomicBoolean();
@@ -53,7 +53,7 @@ private final ThreadFactory measurers;
     private volatile Optional<DataSize> size = Optional.empty();
 
     public UsageMetrics(Path dataDirectory, ThreadOwner threads) {
-this.measurers = threads.tasks("data-size", Stop.FINISH);
+        this.measurers = threads.tasks("data-size", Stop.FINISH);
         this.dataDirectory = dataDirectory;
     }
 

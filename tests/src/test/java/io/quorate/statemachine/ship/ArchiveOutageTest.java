@@ -3,7 +3,6 @@ package io.quorate.statemachine.ship;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.tests.cluster.InProcessCluster;
@@ -12,6 +11,7 @@ import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -100,7 +100,8 @@ class ArchiveOutageTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
-            Archiver archiver = new Archiver(slotOf(leader), place -> remote, new Backoff(1, 1000), 7, new ThreadOwner());
+            Archiver archiver =
+                    new Archiver(slotOf(leader), place -> remote, new Backoff(1, 1000), 7, new ThreadOwner());
             archiver.start();
             try {
                 Lsn before = append(leader);
@@ -133,8 +134,12 @@ class ArchiveOutageTest {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
             HostedShard leader = cluster.leader(cluster.found(1, "s1", Ledger.NAME));
-            Archiver archiver =
-                    new Archiver(slotOf(leader), name -> new DirectoryArchiveStore(place), new Backoff(1, 1000), 7, new ThreadOwner());
+            Archiver archiver = new Archiver(
+                    slotOf(leader),
+                    name -> new DirectoryArchiveStore(place),
+                    new Backoff(1, 1000),
+                    7,
+                    new ThreadOwner());
             archiver.start();
             try {
                 awaitConfirmed(leader, append(leader));

@@ -1,6 +1,5 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.engine.PaxosProvider;
 import io.quorate.paxos.wire.Packet;
@@ -15,6 +14,7 @@ import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.EngineProvider;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -62,12 +62,12 @@ public final class PartitionedPaxos implements EngineProvider {
         }
 
         @Override
-public ThreadOwner threads() {
-return real.threads();
-}
+        public ThreadOwner threads() {
+            return real.threads();
+        }
 
-@Override
-public Path directory() {
+        @Override
+        public Path directory() {
             return real.directory();
         }
 

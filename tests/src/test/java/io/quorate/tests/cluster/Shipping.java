@@ -1,10 +1,10 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ThreadOwner;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
@@ -37,7 +37,9 @@ final class Shipping implements AutoCloseable {
 
     private StandbyShippers shippers(String node) {
         return shippers.computeIfAbsent(
-                node, name -> new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new Random(name.hashCode()), new ThreadOwner()));
+                node,
+                name -> new StandbyShippers(
+                        Optional.empty(), ShippingConfig.NONE, new Random(name.hashCode()), new ThreadOwner()));
     }
 
     /** As the node knows that leads. */

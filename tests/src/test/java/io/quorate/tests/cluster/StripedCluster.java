@@ -2,7 +2,6 @@ package io.quorate.tests.cluster;
 
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.HostConfig;
@@ -13,6 +12,7 @@ import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -53,7 +53,7 @@ final class StripedCluster implements AutoCloseable {
     private final Map<NodeId, ChunkHost> hosts = new ConcurrentHashMap<>();
     private final GrpcChunkNodes chunks = new GrpcChunkNodes(this::cluster, () -> hosts, Optional.empty());
     private final ThreadOwner threads = new ThreadOwner();
-private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
+    private final Map<HostedShard, StripeKeeper> keepers = new IdentityHashMap<>();
     private final Map<Operation, Consumer<ChunkRequest>> before = new ConcurrentHashMap<>();
     private final AtomicLong nanos = new AtomicLong();
 

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.client;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,7 +24,7 @@ public final class QuorateClient implements AutoCloseable {
 
     private final ClientLoop loop;
     private final ClientThreads threads;
-private final ThreadOwner workers = new ThreadOwner();
+    private final ThreadOwner workers = new ThreadOwner();
     /** Whether the threads are its own. */
     private final boolean alone;
 
@@ -105,10 +105,10 @@ private final ThreadOwner workers = new ThreadOwner();
     }
 
     ThreadOwner workers() {
-return workers;
-}
+        return workers;
+    }
 
-/** Whether {@link #close} was called. */
+    /** Whether {@link #close} was called. */
     public synchronized boolean isClosed() {
         return closed;
     }
@@ -148,7 +148,7 @@ return workers;
     /** After {@link #beginClosing}. */
     void endClosing(long deadlineNanos) {
         loop.endClosing(deadlineNanos);
-workers.stop();
+        workers.stop();
         threads.remove(this);
         if (alone) {
             threads.close();

@@ -32,7 +32,7 @@ public final class ParallelSteps {
                 waiting.clear();
             }
         };
-        
+
         List<CompletableFuture<Void>> others = Stream.generate(() -> CompletableFuture.runAsync(
                         worker, task -> factory.newThread(task).start()))
                 .limit(Math.max(0, Math.min(threads, steps.size()) - 1))

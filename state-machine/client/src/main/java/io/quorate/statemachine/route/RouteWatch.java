@@ -1,12 +1,8 @@
 package io.quorate.statemachine.route;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
-import io.quorate.statemachine.client.ClientWorkers;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.concurrent.PeriodicWork;
@@ -15,6 +11,8 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -24,6 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -60,11 +60,10 @@ final class RouteWatch {
 
     private final QuorateClient client;
     private final Bytes query;
-    
-// Set by start, so that a route that cannot be opened leaves nothing with the client.
-private volatile ScheduledThreadPoolExecutor looking;
-    private volatile ThreadPoolExecutor woken;
 
+    // Set by start, so that a route that cannot be opened leaves nothing with the client.
+    private volatile ScheduledThreadPoolExecutor looking;
+    private volatile ThreadPoolExecutor woken;
 
     private volatile Known known = new Known(Optional.empty(), 0);
     /** Guarded by this. */
@@ -75,24 +74,25 @@ private volatile ScheduledThreadPoolExecutor looking;
     RouteWatch(QuorateClient client, String name) {
         this.client = client;
         this.query = KvQuery.get(Bytes.utf8(RouteJson.PREFIX + name)).encode();
-}
+    }
 
-/** Begins to look by itself. */
-void start() {
-ThreadOwner threads = ClientWorkers.of(client).child();
-looking = threads.timer("quorate-route", Stop.FINISH);
-woken = threads.pool("quorate-routed", 1, Stop.FINISH);
-// Requests that wait when the client is closed still get their answers.
-looking.setExecuteExistingDelayedTasksAfterShutdownPolicy(true);
-woken.setRejectedExecutionHandler((task, stopped) -> task.run());
+    /** Begins to look by itself. */
+    void start() {
+        ThreadOwner threads = ClientWorkers.of(client).child();
+        looking = threads.timer("quorate-route", Stop.FINISH);
+        woken = threads.pool("quorate-routed", 1, Stop.FINISH);
+        // Requests that wait when the client is closed still get their answers.
+        looking.setExecuteExistingDelayedTasksAfterShutdownPolicy(true);
+        woken.setRejectedExecutionHandler((task, stopped) -> task.run());
         WeakReference<RouteWatch> self = new WeakReference<>(this);
-        
-PeriodicWork.start(looking,
+
+        PeriodicWork.start(
+                looking,
                 "the look at a route",
                 () -> {
                     RouteWatch watch = self.get();
                     if (watch == null) {
-threads.stop();
+                        threads.stop();
                     } else {
                         watch.tryToLook();
                     }
@@ -120,22 +120,21 @@ threads.stop();
             }
             waiters.add(waiter);
             waitingBytes += bytes;
-            
         }
         return waiter.next();
     }
 
     /** Returns false if the client has been closed. */
-private boolean scheduleLook() {
-try {
-looking.schedule(this::serve, BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
-return true;
-} catch (RejectedExecutionException closed) {
-return false;
-}
-}
+    private boolean scheduleLook() {
+        try {
+            looking.schedule(this::serve, BETWEEN_LOOKS_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (RejectedExecutionException closed) {
+            return false;
+        }
+    }
 
-private void serve() {
+    private void serve() {
         tryToLook();
         List<Waiter> done = new ArrayList<>();
         synchronized (this) {
@@ -149,10 +148,10 @@ private void serve() {
             }
             waiters.removeAll(done);
             if (!waiters.isEmpty() && !scheduleLook()) {
-done.addAll(waiters);
-waiters.clear();
-waitingBytes = 0;
-}
+                done.addAll(waiters);
+                waiters.clear();
+                waitingBytes = 0;
+            }
         }
         Known now = known;
         done.forEach(waiter -> woken.execute(() -> waiter.next().complete(now)));

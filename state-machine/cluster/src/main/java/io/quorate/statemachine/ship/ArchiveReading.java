@@ -1,12 +1,12 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -58,8 +58,11 @@ public final class ArchiveReading {
      * @param preloads applies a request; empty if its shard is not being preloaded
      */
     public ArchiveReading(
-            Order order, Supplier<ArchiveStore> store, Function<ShipRequest, Optional<ShipAnswer>> preloads, ThreadOwner threads) {
-this.order = order;
+            Order order,
+            Supplier<ArchiveStore> store,
+            Function<ShipRequest, Optional<ShipAnswer>> preloads,
+            ThreadOwner threads) {
+        this.order = order;
         this.task = new FutureTask<>(() -> read(store, preloads));
         threads.tasks("restore-" + order.shard(), Stop.FINISH).newThread(task).start();
     }

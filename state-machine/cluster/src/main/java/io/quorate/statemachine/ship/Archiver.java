@@ -1,6 +1,5 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
@@ -10,6 +9,7 @@ import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WallTimes;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -65,7 +65,8 @@ final class Archiver extends RetryingSender {
     /** Whether an earlier sender of this slot has archived something; looked up once, where the archive is empty. */
     private Optional<Boolean> begun = Optional.empty();
 
-    Archiver(SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed, ThreadOwner threads) {
+    Archiver(
+            SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed, ThreadOwner threads) {
         super(source, ShardShipping.Receiver.ARCHIVE, backoff, seed, threads);
         this.target = ArchiveTarget.parse(source.target());
         this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());

@@ -1,7 +1,7 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.retry.Backoff;
@@ -44,7 +44,7 @@ final class Farewell implements Runnable {
     }
 
     void start(ThreadOwner threads) {
-threads.task("farewell-" + name, Stop.INTERRUPT, this).start();
+        threads.task("farewell-" + name, Stop.INTERRUPT, this).start();
     }
 
     @Override

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
@@ -33,7 +33,7 @@ final class PromotionWatch implements Runnable, SlotSender {
     private volatile boolean closed;
 
     PromotionWatch(SlotSource source, Function<String, StandbyLink> connect, ThreadOwner threads) {
-this.source = source;
+        this.source = source;
         this.target = ShipTarget.parse(source.target());
         this.connect = connect;
         this.thread = threads.task("watch-" + source.name(), Stop.FINISH, this);

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.retry.Backoff;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -25,7 +25,8 @@ abstract class RetryingSender implements Runnable, SlotSender {
     /** Since the target last took something. */
     int failures;
 
-    RetryingSender(SlotSource source, ShardShipping.Receiver receiver, Backoff backoff, long seed, ThreadOwner threads) {
+    RetryingSender(
+            SlotSource source, ShardShipping.Receiver receiver, Backoff backoff, long seed, ThreadOwner threads) {
         boolean archives = receiver == ShardShipping.Receiver.ARCHIVE;
         this.source = source;
         this.receiver = receiver;

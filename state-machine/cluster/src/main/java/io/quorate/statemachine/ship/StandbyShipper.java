@@ -1,9 +1,9 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -39,7 +39,7 @@ final class StandbyShipper extends RetryingSender {
     static final int MOST_COUNTED_WHERE_GREETED = 5;
 
     private final ShipTarget target;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
     private final Function<String, StandbyLink> connect;
     private final StandbyShippers.Introductions introductions;
     private final StandbyNews news;
@@ -70,9 +70,10 @@ private final ThreadOwner threads;
             Function<String, StandbyLink> connect,
             StandbyShippers.Introductions introductions,
             Backoff backoff,
-            long seed, ThreadOwner threads) {
+            long seed,
+            ThreadOwner threads) {
         super(source, ShardShipping.Receiver.STANDBY, backoff, seed, threads);
-this.threads = threads;
+        this.threads = threads;
         this.target = ShipTarget.parse(source.target());
         this.fit = new BatchFit(target.batching());
         this.connect = connect;

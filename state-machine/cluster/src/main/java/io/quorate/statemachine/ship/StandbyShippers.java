@@ -1,10 +1,10 @@
 package io.quorate.statemachine.ship;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
@@ -38,7 +38,7 @@ public final class StandbyShippers implements AutoCloseable {
     private final Function<String, StandbyLink> connect;
     private final ShippingConfig config;
     private final RandomGenerator random;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
     private final Map<Key, SlotSender> running = new HashMap<>();
     private boolean closed;
     private volatile Introductions introductions = (primary, slot, target, ask) -> {};
@@ -54,7 +54,7 @@ private final ThreadOwner threads;
      * @param config for everything else outside of it
      */
     public StandbyShippers(Optional<TlsFiles> tls, ShippingConfig config, RandomGenerator random, ThreadOwner threads) {
-this.threads = threads;
+        this.threads = threads;
         this.config = config;
         Function<String, StandbyLink> http = config.http()
                 .map(HttpStandbyLink::connector)

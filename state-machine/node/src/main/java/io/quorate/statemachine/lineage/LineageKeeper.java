@@ -1,6 +1,5 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.concurrent.PeriodicWork;
@@ -14,6 +13,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.ship.Compression;
@@ -80,8 +80,7 @@ public final class LineageKeeper implements AutoCloseable {
         this.host = host;
         this.store = new LineageStore(directory);
         store.load();
-        this.threads =
-                host.executors().threads().cachedPool(self.id().node() + "-lineage", Stop.INTERRUPT);
+        this.threads = host.executors().threads().cachedPool(self.id().node() + "-lineage", Stop.INTERRUPT);
         this.local = new LocalFamilies(cluster, self.address(), host, store);
         this.partners = new PartnerCalls(cluster, store, connect, threads);
         this.notes = new FamilyNotes(cluster, store, local);

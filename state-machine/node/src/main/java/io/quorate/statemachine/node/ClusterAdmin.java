@@ -110,23 +110,27 @@ public final class ClusterAdmin implements AutoCloseable {
             Duration patience,
             Duration reach,
             Consumer<String> progress) {
-this(new ClusterCalls(new AdminClient(tls, token), checked(seeds), patience, reach, progress), tls, token, progress);
-}
+        this(
+                new ClusterCalls(new AdminClient(tls, token), checked(seeds), patience, reach, progress),
+                tls,
+                token,
+                progress);
+    }
 
-/** Creates an admin that closes the given connections. */
-ClusterAdmin(ClusterCalls calls, Optional<TlsFiles> tls, Optional<AccessToken> token, Consumer<String> progress) {
-this.calls = calls;
-this.seeds = calls.seeds();
-this.tls = tls;
-this.token = token;
-this.patience = calls.timeout();
-this.progress = progress;
-this.members = new MemberChanges(calls, patience, progress);
-this.typed = new TypedAdmin(calls, members, patience, progress);
-}
+    /** Creates an admin that closes the given connections. */
+    ClusterAdmin(ClusterCalls calls, Optional<TlsFiles> tls, Optional<AccessToken> token, Consumer<String> progress) {
+        this.calls = calls;
+        this.seeds = calls.seeds();
+        this.tls = tls;
+        this.token = token;
+        this.patience = calls.timeout();
+        this.progress = progress;
+        this.members = new MemberChanges(calls, patience, progress);
+        this.typed = new TypedAdmin(calls, members, patience, progress);
+    }
 
-static List<String> checked(List<String> seeds) {
-if (seeds.isEmpty()) {
+    static List<String> checked(List<String> seeds) {
+        if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no address of a node");
         }
         seeds.forEach(NodeAddress::parse);

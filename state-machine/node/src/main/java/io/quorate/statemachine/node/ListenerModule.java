@@ -1,12 +1,12 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Ordering;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,7 +22,7 @@ final class ListenerModule implements NodeModule {
     private final String name;
     private final ListenerQueue queue;
     private final NodeId self;
-private Thread thread;
+    private Thread thread;
     private Optional<ShardHost> host = Optional.empty();
 
     ListenerModule(NodeId node, ShardId shard, ShardListener listener) {
@@ -42,7 +42,7 @@ private Thread thread;
                     + " is a gossip shard without a leader or a total order; a listener needs Raft or Paxos");
         }
         thread = node.threads().task(self + "-listener-" + shard, Stop.FINISH, this::deliver);
-host = Optional.of(node.shards());
+        host = Optional.of(node.shards());
         node.shards().listenersOf(shard).add(queue);
         thread.start();
     }

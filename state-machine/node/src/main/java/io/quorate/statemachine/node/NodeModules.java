@@ -1,16 +1,16 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.statemachine.node.ops.ModuleContext;
-import java.util.function.Consumer;
-import java.util.Optional;
-import java.util.List;
-import java.time.Duration;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
@@ -38,17 +38,18 @@ public final class NodeModules {
     }
 
     /** Opens an admin of a module's cluster that starts its searches at the module's node. The caller closes it. */
-public static ClusterAdmin admin(ModuleContext node, Duration timeout, Consumer<String> progress) {
-return admin(node, List.of(node.address()), timeout, progress).bindTo(node.cluster());
-}
+    public static ClusterAdmin admin(ModuleContext node, Duration timeout, Consumer<String> progress) {
+        return admin(node, List.of(node.address()), timeout, progress).bindTo(node.cluster());
+    }
 
-/** Opens an admin with a node's certificate, which is not yet bound to a cluster. The caller closes it. */
-public static ClusterAdmin admin(ModuleContext node, List<String> seeds, Duration timeout, Consumer<String> progress) {
-ClusterCalls calls = node.connector().open(ClusterAdmin.checked(seeds), timeout, progress);
-return new ClusterAdmin(calls, node.settings().tls(), Optional.empty(), progress);
-}
+    /** Opens an admin with a node's certificate, which is not yet bound to a cluster. The caller closes it. */
+    public static ClusterAdmin admin(
+            ModuleContext node, List<String> seeds, Duration timeout, Consumer<String> progress) {
+        ClusterCalls calls = node.connector().open(ClusterAdmin.checked(seeds), timeout, progress);
+        return new ClusterAdmin(calls, node.settings().tls(), Optional.empty(), progress);
+    }
 
-/** Returns the connections of an admin, over which a module's client calls the module's operations. */
+    /** Returns the connections of an admin, over which a module's client calls the module's operations. */
     public static ClusterCalls calls(ClusterAdmin admin) {
         return admin.calls();
     }

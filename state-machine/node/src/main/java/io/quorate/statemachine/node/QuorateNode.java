@@ -1,8 +1,5 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ShardListener;
@@ -15,6 +12,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.PeriodicWork;
@@ -71,6 +69,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.stripe.chunk.NodeChunks;
@@ -108,15 +108,15 @@ public final class QuorateNode implements AutoCloseable {
 
     private final NodeConfig config;
     private final String run = UUID.randomUUID().toString();
-    
-/** Owns all threads of the node but those of its host, which come and go with that. */
-private final ThreadOwner threads = new ThreadOwner();
 
-/** Owns the modules and the node's own background work, which stop before the host closes. */
-private final ThreadOwner duties = threads.child();
+    /** Owns all threads of the node but those of its host, which come and go with that. */
+    private final ThreadOwner threads = new ThreadOwner();
 
-private final AdminConnector connector;
-private final AccessControl access;
+    /** Owns the modules and the node's own background work, which stop before the host closes. */
+    private final ThreadOwner duties = threads.child();
+
+    private final AdminConnector connector;
+    private final AccessControl access;
     private final NodeDirectory directory;
     private final NodeChunks chunks;
     private final GrpcChunkNodes chunkNodes;
@@ -126,7 +126,7 @@ private final AccessControl access;
     private final ModuleHost modules;
     private final SalvageReports salvage;
     private final EndedArchives endedArchives;
-    
+
     private final ShardReconciler reconciler;
     private final AddressRecords addressRecords = new AddressRecords();
     private final StandingWatch standing;
@@ -256,16 +256,17 @@ private final AccessControl access;
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         Optional<ClaimFile> claim = resumeClaim(directory);
         this.extras = extras;
-this.connector = new AdminConnector(config.tls(), threads);
-        this.bootstrap =
-                extras.bootstrap().map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, duties));
-this.client = new EmbeddedClient(this, config, bootstrap);
+        this.connector = new AdminConnector(config.tls(), threads);
+        this.bootstrap = extras.bootstrap()
+                .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, duties));
+        this.client = new EmbeddedClient(this, config, bootstrap);
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
         ChunkHosts chunkHosts = new ChunkHosts(config.address(), connector, this::addressOf);
         this.chunkNodes = new GrpcChunkNodes(() -> identity().cluster().orElseThrow(), chunkHosts, config.tls());
         this.losses =
                 new LossReports(directory.path(), connector, () -> identity().cluster(), this::contacts);
-        this.keeper = new StripeKeeper(chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record, duties);
+        this.keeper = new StripeKeeper(
+                chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record, duties);
         this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), duties);
         this.operations = new NodeOperations(
                 new Self(),
@@ -276,7 +277,7 @@ this.client = new EmbeddedClient(this, config, bootstrap);
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
         this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), connector);
-new ProtectionLapses(new Self()).addTo(operations);
+        new ProtectionLapses(new Self()).addTo(operations);
         this.claims = new NodeClaims(config.node(), extras.bootstrap(), connector, duties);
         this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
         claimed.addTo(operations);
@@ -285,8 +286,12 @@ new ProtectionLapses(new Self()).addTo(operations);
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
-                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()), losses, duties, connector);
-        modules.attach(new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon, duties)));
+                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()),
+                losses,
+                duties,
+                connector);
+        modules.attach(
+                new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon, duties)));
         modules.attach(new RecoveryOperations(chunks));
         modules.attach(new RepairModule(setAside, config.seeds()));
         AdminClient nodes = connector.shared();
@@ -294,8 +299,7 @@ new ProtectionLapses(new Self()).addTo(operations);
         this.reconciler = new ShardReconciler(nodes, duties);
         this.standing = new StandingWatch(identity().peer(), config.address(), run, connector, System::nanoTime);
         this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
-        this.background =
-                duties.timer(config.node() + "-reconciler", Stop.INTERRUPT);
+        this.background = duties.timer(config.node() + "-reconciler", Stop.INTERRUPT);
         try {
             open();
         } catch (IOException | RuntimeException e) {
@@ -739,19 +743,22 @@ new ProtectionLapses(new Self()).addTo(operations);
         members.close();
         background.shutdownNow();
         takeover.ifPresent(StandbyTakeover::close);
-        
+
         shippers.close();
         duties.stop();
         lineage.ifPresent(LineageKeeper::close);
-        try (own; directory) {
-try (connector) {
-closeHost();
-} finally {
-// The threads are awaited without a lock, and before another process may open the directory.
-threads.stopAndAwait().forEach(name -> log.warn("[{}] thread {} is still running after the close", config.node(), name));
-}
-}
-}
+        try (own;
+                directory) {
+            try (connector) {
+                closeHost();
+            } finally {
+                // The threads are awaited without a lock, and before another process may open the directory.
+                threads.stopAndAwait()
+                        .forEach(name ->
+                                log.warn("[{}] thread {} is still running after the close", config.node(), name));
+            }
+        }
+    }
 
     private void closeHost() throws IOException {
         synchronized (ending) {
@@ -779,7 +786,7 @@ threads.stopAndAwait().forEach(name -> log.warn("[{}] thread {} is still running
         }
         lineage.ifPresent(LineageKeeper::close);
         if (late != null && late != before) {
-late.close();
-}
+            late.close();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
@@ -9,6 +8,7 @@ import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;

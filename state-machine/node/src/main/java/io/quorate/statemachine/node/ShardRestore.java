@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -20,6 +19,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;

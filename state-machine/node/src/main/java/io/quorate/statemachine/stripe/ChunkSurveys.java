@@ -1,14 +1,13 @@
 package io.quorate.statemachine.stripe;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
-import java.util.concurrent.Executor;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.store.StripedStore;
@@ -21,6 +20,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -139,7 +139,8 @@ public final class ChunkSurveys {
      * @param refreshNodes reads the cluster's nodes again, and returns whether that succeeded
      * @param lacksChunks is told of each shard that has more chunks to rebuild than at its last survey
      */
-    public ChunkSurveys(ChunkNodes nodes, BooleanSupplier refreshNodes, Consumer<HostedShard> lacksChunks, ThreadOwner threads) {
+    public ChunkSurveys(
+            ChunkNodes nodes, BooleanSupplier refreshNodes, Consumer<HostedShard> lacksChunks, ThreadOwner threads) {
         this.nodes = nodes;
         this.refreshNodes = refreshNodes;
         this.lacksChunks = lacksChunks;

@@ -1,9 +1,9 @@
 package io.quorate.statemachine.stripe;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.segment.SealedSegment;
@@ -48,11 +48,11 @@ final class LogTiering {
 
     private final HostedShard shard;
     private final StripedStore store;
-private final ThreadOwner owner;
+    private final ThreadOwner owner;
     private final long bytesPerSecond;
 
     LogTiering(HostedShard shard, StripedStore store, long bytesPerSecond, ThreadOwner owner) {
-this.owner = owner;
+        this.owner = owner;
         this.shard = shard;
         this.store = store;
         this.bytesPerSecond = bytesPerSecond;

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.stripe;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.store.Rebuild;
@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Two threads: one that does what cannot wait, and one that checks. The first starts others while it moves log.
  */
-public final class StripeKeeper  {
+public final class StripeKeeper {
     private static final Logger log = LoggerFactory.getLogger(StripeKeeper.class);
     private static final long LOOK_SECONDS = 5;
     /** A node that has not answered for so long is taken for lost; before, it may come back with all it had. */
@@ -101,14 +101,19 @@ public final class StripeKeeper  {
             Supplier<Collection<HostedShard>> shards,
             Supplier<Collection<HostedShard>> active,
             Runnable sweep,
-            Consumer<PossibleLoss> losses, ThreadOwner threads) {
-this(nodes, shards, active, sweep, losses, System::nanoTime, threads);
+            Consumer<PossibleLoss> losses,
+            ThreadOwner threads) {
+        this(nodes, shards, active, sweep, losses, System::nanoTime, threads);
     }
 
     /** The same with another clock for what is due, for tests. */
     public StripeKeeper(
-            ChunkNodes nodes, Supplier<Collection<HostedShard>> shards, Runnable sweep, LongSupplier clockNanos, ThreadOwner threads) {
-this(nodes, shards, shards, sweep, loss -> {}, clockNanos, threads);
+            ChunkNodes nodes,
+            Supplier<Collection<HostedShard>> shards,
+            Runnable sweep,
+            LongSupplier clockNanos,
+            ThreadOwner threads) {
+        this(nodes, shards, shards, sweep, loss -> {}, clockNanos, threads);
     }
 
     private StripeKeeper(
@@ -117,9 +122,10 @@ this(nodes, shards, shards, sweep, loss -> {}, clockNanos, threads);
             Supplier<Collection<HostedShard>> active,
             Runnable sweep,
             Consumer<PossibleLoss> losses,
-            LongSupplier clockNanos, ThreadOwner threads) {
-this.threads = threads;
-this.losses = losses;
+            LongSupplier clockNanos,
+            ThreadOwner threads) {
+        this.threads = threads;
+        this.losses = losses;
         this.active = active;
         this.clockNanos = clockNanos;
         this.lastSurveyNanos = clockNanos.getAsLong();
@@ -130,8 +136,8 @@ this.losses = losses;
 
     /** Calls {@link #keep} and {@link #check} until the owner of its threads stops. Nobody else may call them then. */
     public void start() {
-ScheduledExecutorService worker = threads.timer("stripes", Stop.INTERRUPT);
-ScheduledExecutorService scrubber = threads.timer("scrub", Stop.INTERRUPT);
+        ScheduledExecutorService worker = threads.timer("stripes", Stop.INTERRUPT);
+        ScheduledExecutorService scrubber = threads.timer("scrub", Stop.INTERRUPT);
         PeriodicWork.start(worker, "the look after striped objects", this::keep, LOOK_SECONDS, TimeUnit.SECONDS);
         PeriodicWork.start(scrubber, "the check of striped objects", this::check, LOOK_SECONDS, TimeUnit.SECONDS);
     }
@@ -314,6 +320,4 @@ ScheduledExecutorService scrubber = threads.timer("scrub", Stop.INTERRUPT);
         long end = clockNanos.getAsLong() + turn.toNanos();
         return () -> threads.isStopped() || !shard.status().leads() || clockNanos.getAsLong() - end > 0;
     }
-
-    
 }

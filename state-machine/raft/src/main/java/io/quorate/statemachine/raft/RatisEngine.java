@@ -94,7 +94,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
-this.groups = new RatisGroups(this::server, calls, host.threads());
+        this.groups = new RatisGroups(this::server, calls, host.threads());
         this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
         RatisSettings settings = config.raft();
         this.clock = RunningClock.system(
@@ -363,7 +363,9 @@ this.groups = new RatisGroups(this::server, calls, host.threads());
                 all().map(group -> (Runnable) group::closeDivision).toList();
         try {
             ClosingGroups.await(
-                    ClosingGroups.begin(host.threads(), closings)::isDone, ClosingGroups.PATIENCE, "some group of " + config.self());
+                    ClosingGroups.begin(host.threads(), closings)::isDone,
+                    ClosingGroups.PATIENCE,
+                    "some group of " + config.self());
         } catch (IOException e) {
             log.warn("[{}] not all groups could be closed; they are with the server", config.self(), e);
         }

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.raft.group.LocalCalls;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -22,10 +22,10 @@ import org.apache.ratis.util.LifeCycle;
 final class RatisGroups {
     private final Supplier<RaftServer> server;
     private final LocalCalls calls;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
 
     RatisGroups(Supplier<RaftServer> server, LocalCalls calls, ThreadOwner threads) {
-this.threads = threads;
+        this.threads = threads;
         this.server = server;
         this.calls = calls;
     }

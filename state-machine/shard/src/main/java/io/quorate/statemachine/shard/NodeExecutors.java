@@ -1,13 +1,13 @@
 package io.quorate.statemachine.shard;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.List;
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.shard.batch.SubmissionTurns;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Threads that all shards of a node share.
@@ -33,11 +33,11 @@ public record NodeExecutors(
         ExecutorService readers,
         ExecutorService cold,
         ExecutorService journals,
-ThreadOwner threads)
-implements AutoCloseable {
+        ThreadOwner threads)
+        implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeExecutors.class);
 
-/** More than processors: who submits a batch waits for the threads that this wakes. */
+    /** More than processors: who submits a batch waits for the threads that this wakes. */
     private static final int WORKER_THREADS = 16;
 
     private static final int BACKGROUND_THREADS = 2;
@@ -45,12 +45,32 @@ implements AutoCloseable {
     private static final int COLD_THREADS = 4;
     private static final int JOURNAL_THREADS = 2;
 
-/** Takes over executors that the caller has made. */
-@SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
-public NodeExecutors(ScheduledExecutorService scheduler, ScheduledExecutorService heartbeats, ExecutorService workers, SubmissionTurns submissions, ExecutorService queries, ExecutorService background, ExecutorService readers, ExecutorService cold, ExecutorService journals) {
-this(scheduler, heartbeats, workers, submissions, queries, background, readers, cold, journals, new ThreadOwner());
-List.of(scheduler, heartbeats, workers, queries, background, readers, cold, journals).forEach(executor -> threads.adopt(executor, Stop.INTERRUPT));
-}
+    /** Takes over executors that the caller has made. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
+    public NodeExecutors(
+            ScheduledExecutorService scheduler,
+            ScheduledExecutorService heartbeats,
+            ExecutorService workers,
+            SubmissionTurns submissions,
+            ExecutorService queries,
+            ExecutorService background,
+            ExecutorService readers,
+            ExecutorService cold,
+            ExecutorService journals) {
+        this(
+                scheduler,
+                heartbeats,
+                workers,
+                submissions,
+                queries,
+                background,
+                readers,
+                cold,
+                journals,
+                new ThreadOwner());
+        List.of(scheduler, heartbeats, workers, queries, background, readers, cold, journals)
+                .forEach(executor -> threads.adopt(executor, Stop.INTERRUPT));
+    }
 
     /** Threads of those that one shard may have for its queries: a slow query leaves some to its own shard, and to others. */
     public static int queriesOfAShard() {

@@ -1,12 +1,12 @@
 package io.quorate.statemachine.transport;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.transport.EngineMethods.Frame;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.Map;
@@ -59,7 +59,7 @@ public final class EngineTransport implements AutoCloseable {
     };
 
     private final ClusterId cluster;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
     private final Function<String, ManagedChannel> connect;
     private final TransportLimits limits;
     private final OutboundCalls calls;
@@ -72,12 +72,13 @@ private final ThreadOwner threads;
 
     /** @param connect returns a new channel to an address, which this transport closes */
     public EngineTransport(ClusterId cluster, Function<String, ManagedChannel> connect, ThreadOwner threads) {
-this(cluster, connect, TransportLimits.DEFAULT, threads);
+        this(cluster, connect, TransportLimits.DEFAULT, threads);
     }
 
-    EngineTransport(ClusterId cluster, Function<String, ManagedChannel> connect, TransportLimits limits, ThreadOwner threads) {
-this.threads = threads;
-this.cluster = cluster;
+    EngineTransport(
+            ClusterId cluster, Function<String, ManagedChannel> connect, TransportLimits limits, ThreadOwner threads) {
+        this.threads = threads;
+        this.cluster = cluster;
         this.connect = connect;
         this.limits = limits;
         this.calls = new OutboundCalls(connect, limits);

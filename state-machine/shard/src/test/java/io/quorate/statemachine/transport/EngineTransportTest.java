@@ -3,9 +3,9 @@ package io.quorate.statemachine.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;

@@ -1,8 +1,5 @@
 package io.quorate.statemachine.cluster.bootstrap;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
@@ -11,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
@@ -20,6 +18,8 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -67,7 +67,12 @@ public final class ClusterBootstrap implements AutoCloseable {
     private volatile Optional<String> problem = Optional.empty();
 
     /** @param seeds further nodes that must confirm that no cluster exists */
-    public ClusterBootstrap(BootstrapPlan plan, NodeDirectory directory, List<String> seeds, AdminConnector connector, ThreadOwner threads) {
+    public ClusterBootstrap(
+            BootstrapPlan plan,
+            NodeDirectory directory,
+            List<String> seeds,
+            AdminConnector connector,
+            ThreadOwner threads) {
         this.plan = plan;
         this.directory = directory;
         this.connector = connector;
@@ -296,7 +301,7 @@ public final class ClusterBootstrap implements AutoCloseable {
     /** Stops the work. Nothing is written to the data directory afterwards. */
     @Override
     public synchronized void close() {
-        
+
         worker.shutdownNow();
     }
 }

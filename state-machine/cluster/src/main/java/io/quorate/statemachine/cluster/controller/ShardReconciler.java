@@ -1,7 +1,5 @@
 package io.quorate.statemachine.cluster.controller;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -18,6 +16,8 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class ShardReconciler {
     private static final int SHARDS_AT_ONCE = 8;
 
     private final AdminClient nodes;
-private final ExecutorService threads;
+    private final ExecutorService threads;
     private final SkipReconciler skips;
     private final Complaints complaints = new Complaints();
     /** Nodes that did not answer in this pass: each costs its timeout once, not once for every shard. */
@@ -57,7 +57,7 @@ private final ExecutorService threads;
     private volatile long completeAt = -1;
 
     public ShardReconciler(AdminClient nodes, ThreadOwner owner) {
-this.threads = owner.pool("reconcile-shard", SHARDS_AT_ONCE, Stop.INTERRUPT);
+        this.threads = owner.pool("reconcile-shard", SHARDS_AT_ONCE, Stop.INTERRUPT);
         this.nodes = nodes;
         this.skips = new SkipReconciler(nodes, SKIP_QUESTION, System::nanoTime);
     }
@@ -89,7 +89,7 @@ this.threads = owner.pool("reconcile-shard", SHARDS_AT_ONCE, Stop.INTERRUPT);
         if (steps.isEmpty()) {
             return;
         }
-        
+
         try {
             for (Future<Void> step : threads.invokeAll(steps)) {
                 step.get();

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.rpc;
 
-import io.quorate.wal.engine.ThreadOwner;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -19,6 +18,7 @@ import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.Optional;
@@ -44,8 +44,8 @@ public final class AdminClient implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private final NodeChannels channels;
-private final Runnable release;
-private final ThreadOwner threads;
+    private final Runnable release;
+    private final ThreadOwner threads;
     private volatile Optional<PeerId> sender = Optional.empty();
 
     public AdminClient(Optional<TlsFiles> tls) {
@@ -54,22 +54,22 @@ private final ThreadOwner threads;
 
     public AdminClient(Optional<TlsFiles> tls, Optional<AccessToken> token) {
         this(new NodeChannels(tls, token));
-}
+    }
 
-private AdminClient(NodeChannels own) {
-this(own, own::close, new ThreadOwner());
-}
+    private AdminClient(NodeChannels own) {
+        this(own, own::close, new ThreadOwner());
+    }
 
-AdminClient(NodeChannels channels, Runnable release, ThreadOwner threads) {
-this.channels = channels;
-this.release = release;
-this.threads = threads;
-}
+    AdminClient(NodeChannels channels, Runnable release, ThreadOwner threads) {
+        this.channels = channels;
+        this.release = release;
+        this.threads = threads;
+    }
 
-/** Returns the owner of the threads of workflows that use this client: the node's, or else the client's own. */
-ThreadOwner threads() {
-return threads;
-}
+    /** Returns the owner of the threads of workflows that use this client: the node's, or else the client's own. */
+    ThreadOwner threads() {
+        return threads;
+    }
 
     /** Names this node as the {@link AdminSender} of all later calls. */
     public void sendAs(PeerId self) {
@@ -154,6 +154,6 @@ return threads;
 
     @Override
     public void close() {
-release.run();
+        release.run();
     }
 }

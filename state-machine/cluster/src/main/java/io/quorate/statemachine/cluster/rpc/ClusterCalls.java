@@ -2,9 +2,6 @@ package io.quorate.statemachine.cluster.rpc;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
-import java.util.concurrent.RejectedExecutionException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
@@ -29,6 +26,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.VersionRange;
@@ -45,6 +44,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
@@ -75,7 +75,7 @@ public final class ClusterCalls implements AutoCloseable {
     private final long reachedBy;
 
     private final Consumer<String> progress;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
     /** Asks for statuses: one thread a node, since a node that has not answered yet is not asked again. */
     private final ExecutorService asking;
 
@@ -106,25 +106,25 @@ private final ThreadOwner threads;
         this.reachedBy = System.nanoTime() + reach.toNanos();
         this.progress = progress;
         this.threads = client.threads().child();
-this.asking = threads.cachedPool("ask-status", Stop.INTERRUPT);
-}
+        this.asking = threads.cachedPool("ask-status", Stop.INTERRUPT);
+    }
 
-/** Returns the owner of a workflow's threads, which stops when this instance is closed. */
-public ThreadOwner threads() {
-return threads;
-}
+    /** Returns the owner of a workflow's threads, which stops when this instance is closed. */
+    public ThreadOwner threads() {
+        return threads;
+    }
 
-public List<String> seeds() {
-return seeds;
-}
+    public List<String> seeds() {
+        return seeds;
+    }
 
-private <T> CompletableFuture<T> askAsync(Supplier<T> call) {
-try {
-return CompletableFuture.supplyAsync(call, asking);
-} catch (RejectedExecutionException e) {
-throw new AdminException("INTERRUPTED", "the admin client or its node was closed", e);
-}
-}
+    private <T> CompletableFuture<T> askAsync(Supplier<T> call) {
+        try {
+            return CompletableFuture.supplyAsync(call, asking);
+        } catch (RejectedExecutionException e) {
+            throw new AdminException("INTERRUPTED", "the admin client or its node was closed", e);
+        }
+    }
 
     /** Sets a check that runs just before each call that changes something, and prevents the call by throwing. */
     public void fenceChanges(Runnable check) {

@@ -1,9 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
@@ -12,6 +11,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.membership.MembershipService;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,11 +35,11 @@ public interface ModuleContext {
 
     ShardHost shards();
 
-/** Returns the source of the module's threads. It stops right after {@link NodeModule#stop}, and the node awaits them when it closes. */
-ThreadOwner threads();
+    /** Returns the source of the module's threads. It stops right after {@link NodeModule#stop}, and the node awaits them when it closes. */
+    ThreadOwner threads();
 
-/** Returns the source of admin clients. {@code NodeModules.admin} builds a {@code ClusterAdmin} on it. */
-AdminConnector connector();
+    /** Returns the source of admin clients. {@code NodeModules.admin} builds a {@code ClusterAdmin} on it. */
+    AdminConnector connector();
 
     /** Returns the node's member of the membership protocol, once it runs one. */
     Optional<MembershipService> membership();

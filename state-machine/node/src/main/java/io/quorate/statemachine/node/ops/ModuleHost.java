@@ -1,14 +1,14 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.membership.MembershipService;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,16 +27,22 @@ public final class ModuleHost {
     private final NodeOperations operations;
     private final ModuleContext.Settings settings;
     private final LossRecorder losses;
-private final ThreadOwner nodeThreads;
-private final AdminConnector connector;
+    private final ThreadOwner nodeThreads;
+    private final AdminConnector connector;
     private final List<Attached> modules = new ArrayList<>();
     private Optional<ShardHost> serving = Optional.empty();
     private boolean stopped;
 
-    public ModuleHost(LocalNode node, NodeOperations operations, ModuleContext.Settings settings, LossRecorder losses, ThreadOwner threads, AdminConnector connector) {
-this.nodeThreads = threads;
-this.connector = connector;
-this.losses = losses;
+    public ModuleHost(
+            LocalNode node,
+            NodeOperations operations,
+            ModuleContext.Settings settings,
+            LossRecorder losses,
+            ThreadOwner threads,
+            AdminConnector connector) {
+        this.nodeThreads = threads;
+        this.connector = connector;
+        this.losses = losses;
         this.node = node;
         this.operations = operations;
         this.settings = settings;
@@ -87,7 +93,7 @@ this.losses = losses;
         private final NodeModule module;
         private final List<Runnable> withdrawals = new ArrayList<>();
         private volatile ShardHost shards;
-private volatile ThreadOwner threads;
+        private volatile ThreadOwner threads;
         private boolean running;
 
         Attached(NodeModule module) {
@@ -96,7 +102,7 @@ private volatile ThreadOwner threads;
 
         void start(ShardHost served) {
             shards = served;
-threads = nodeThreads.child();
+            threads = nodeThreads.child();
             running = true;
             try {
                 module.start(this);
@@ -116,9 +122,9 @@ threads = nodeThreads.child();
                 module.stop();
             } catch (RuntimeException e) {
                 log.error("[{}] a module failed to stop", node.identity().node(), e);
-} finally {
-threads.stop();
-}
+            } finally {
+                threads.stop();
+            }
         }
 
         private void add(Supplier<Runnable> addition) {
@@ -157,17 +163,17 @@ threads.stop();
         @Override
         public ShardHost shards() {
             return shards;
-}
+        }
 
-@Override
-public ThreadOwner threads() {
-return threads;
-}
+        @Override
+        public ThreadOwner threads() {
+            return threads;
+        }
 
-@Override
-public AdminConnector connector() {
-return connector;
-}
+        @Override
+        public AdminConnector connector() {
+            return connector;
+        }
 
         @Override
         public Optional<MembershipService> membership() {

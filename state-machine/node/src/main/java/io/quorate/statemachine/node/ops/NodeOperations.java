@@ -230,7 +230,8 @@ public final class NodeOperations implements AdminHandler {
                         shard(request),
                         shippers,
                         node.lineage().flatMap(lineage -> lineage.successorOf(shard(request)))));
-        SnapshotOperations snapshots = new SnapshotOperations(() -> shards().executors().threads());
+        SnapshotOperations snapshots =
+                new SnapshotOperations(() -> shards().executors().threads());
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
         serve(LogOps.READ_SNAPSHOT, snapshots::read);
         serve(LogOps.END_SNAPSHOT, snapshots::end);

@@ -58,8 +58,11 @@ public final class PreloadOperations {
         }
         readings.compute(descriptor.groupId(), (group, before) -> {
             Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);
-            return place.map(where -> new ArchiveReading(order, () -> archives.apply(where), part -> host.preloads()
-                            .take(group, part), host.executors().threads()))
+            return place.map(where -> new ArchiveReading(
+                            order,
+                            () -> archives.apply(where),
+                            part -> host.preloads().take(group, part),
+                            host.executors().threads()))
                     .orElse(null);
         });
         return EMPTY;

@@ -2,9 +2,6 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
-import java.util.function.Supplier;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
@@ -15,6 +12,8 @@ import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.ship.Batching;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.SnapshotFile;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
@@ -35,6 +34,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,15 +51,15 @@ final class SnapshotOperations {
     private static final Duration IDLE = Duration.ofMinutes(2);
 
     private final Supplier<ThreadOwner> hostThreads;
-private final SecureRandom random = new SecureRandom();
+    private final SecureRandom random = new SecureRandom();
     /** Of those that are under way, by id. */
     private final Map<Long, SynchronousQueue<LogOps.Page>> pages = new ConcurrentHashMap<>();
 
     SnapshotOperations(Supplier<ThreadOwner> hostThreads) {
-this.hostThreads = hostThreads;
-}
+        this.hostThreads = hostThreads;
+    }
 
-/** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
+    /** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
     LogOps.Snapshot begin(HostedShard shard, Duration timeout) {
         VersionOperations.checkLeads(shard);
         ShardId name = shard.descriptor().shard();
@@ -102,8 +102,9 @@ this.hostThreads = hostThreads;
 
     private LogOps.Snapshot start(HostedShard shard, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
         ThreadOwner threads = hostThreads.get();
-long id = admit();
-threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH).newThread(() -> copy(shard, id, format, threads))
+        long id = admit();
+        threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH)
+                .newThread(() -> copy(shard, id, format, threads))
                 .start();
         return new LogOps.Snapshot(id);
     }
@@ -121,7 +122,8 @@ threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH).newThread((
         return id;
     }
 
-    private void copy(HostedShard shard, long id, BiConsumer<ShippedState, ByteArrayOutputStream> format, ThreadOwner threads) {
+    private void copy(
+            HostedShard shard, long id, BiConsumer<ShippedState, ByteArrayOutputStream> format, ThreadOwner threads) {
         try {
             ByteArrayOutputStream page = new ByteArrayOutputStream();
             StateCopy.Receiver receiver = part -> {
@@ -151,7 +153,8 @@ threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH).newThread((
         long deadline = System.nanoTime() + IDLE.toNanos();
         SynchronousQueue<LogOps.Page> reader = pages.get(id);
         try {
-            while (pages.containsKey(id) && !threads.isStopped()
+            while (pages.containsKey(id)
+                    && !threads.isStopped()
                     && (shard.ordering() == Ordering.PER_ORIGIN
                             || shard.status().leads())
                     && System.nanoTime() - deadline < 0) {

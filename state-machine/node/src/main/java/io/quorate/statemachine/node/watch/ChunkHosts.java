@@ -1,7 +1,7 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
@@ -65,8 +65,7 @@ public final class ChunkHosts implements Supplier<Map<NodeId, ChunkHost>> {
 
     /** Reads the nodes now, and returns whether that succeeded. Blocking. */
     public boolean refresh() {
-        try (ClusterCalls calls =
-                connector.open(List.of(self), PATIENCE, line -> log.debug("{}", line))) {
+        try (ClusterCalls calls = connector.open(List.of(self), PATIENCE, line -> log.debug("{}", line))) {
             known = calls.nodes(calls.deadline());
             return true;
         } catch (AdminException e) {

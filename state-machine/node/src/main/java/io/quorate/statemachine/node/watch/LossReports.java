@@ -1,11 +1,11 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LossOps;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.service.AdminException;

@@ -74,7 +74,12 @@ public final class MembershipWatch implements AutoCloseable {
     private synchronized Optional<MembershipService> start(NodeIdentity self, ShardHost host) {
         if (service.isEmpty() && !closed) {
             service = provider.map(protocol -> protocol.start(
-                    self.cluster().orElseThrow(), self.peer(), address, preset, host.transportOf(protocol.name()), host.executors().threads()));
+                    self.cluster().orElseThrow(),
+                    self.peer(),
+                    address,
+                    preset,
+                    host.transportOf(protocol.name()),
+                    host.executors().threads()));
         }
         return service;
     }

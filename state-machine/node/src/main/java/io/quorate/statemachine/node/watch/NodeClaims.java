@@ -1,13 +1,11 @@
 package io.quorate.statemachine.node.watch;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.bootstrap.NodeClaim;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.address.AddressBook;
@@ -15,6 +13,8 @@ import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.membership.MemberStatus;
 import io.quorate.wal.membership.MembershipService;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Greets the addresses at which this cluster's nodes have stopped answering, and claims a node there that has lost its disk and bootstraps a
  * cluster. Each address has one call at a time, on a thread that ends when it is idle. Thread-safe; never blocks.
  */
-public final class NodeClaims  {
+public final class NodeClaims {
     private static final Logger log = LoggerFactory.getLogger(NodeClaims.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -134,6 +134,4 @@ public final class NodeClaims  {
             return Attempts.isSilence(e) ? Duration.ZERO : AFTER_CLAIM;
         }
     }
-
-    
 }

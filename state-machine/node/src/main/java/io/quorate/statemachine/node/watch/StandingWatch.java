@@ -2,10 +2,10 @@ package io.quorate.statemachine.node.watch;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminException;
@@ -109,8 +109,7 @@ public final class StandingWatch {
     }
 
     private Optional<String> ask(ClusterId cluster, List<String> neighbours, Set<PeerId> lost) {
-        try (ClusterCalls calls =
-                connector.open(neighbours, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
+        try (ClusterCalls calls = connector.open(neighbours, PATIENCE, line -> log.debug("[{}] {}", self, line))) {
             calls.binding().bind(cluster); // a former neighbour's address may be that of another cluster by now
             calls.ignoreLost(lost);
             NodeOps.Standing standing = calls.onMetadata(NodeOps.STANDING, new NodeOps.Lookup(self));

@@ -3,7 +3,6 @@ package io.quorate.statemachine.node.ops;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.wal.engine.ThreadOwner;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -22,6 +21,7 @@ import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
 import java.security.SecureRandom;

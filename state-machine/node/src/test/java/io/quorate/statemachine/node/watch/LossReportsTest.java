@@ -3,11 +3,11 @@ package io.quorate.statemachine.node.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,8 @@ class LossReportsTest {
     private Path directory;
 
     private static LossReports start(Path dataDirectory) throws IOException {
-        LossReports reports = new LossReports(dataDirectory, new AdminConnector(Optional.empty(), new ThreadOwner()), Optional::empty, List::of);
+        LossReports reports = new LossReports(
+                dataDirectory, new AdminConnector(Optional.empty(), new ThreadOwner()), Optional::empty, List::of);
         reports.load();
         return reports;
     }

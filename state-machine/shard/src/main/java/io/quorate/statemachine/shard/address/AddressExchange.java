@@ -1,12 +1,12 @@
 package io.quorate.statemachine.shard.address;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -112,11 +112,18 @@ public final class AddressExchange implements AutoCloseable {
 
     public AddressExchange(
             PeerId self, Settings settings, Path directory, AddressBook book, PeerTransport transport, Owner owner) {
-this(self, settings, directory, book, transport, owner, new ThreadOwner());
-}
+        this(self, settings, directory, book, transport, owner, new ThreadOwner());
+    }
 
-/** Creates an exchange whose thread belongs to a host. */
-public AddressExchange(PeerId self, Settings settings, Path directory, AddressBook book, PeerTransport transport, Owner owner, ThreadOwner threads) {
+    /** Creates an exchange whose thread belongs to a host. */
+    public AddressExchange(
+            PeerId self,
+            Settings settings,
+            Path directory,
+            AddressBook book,
+            PeerTransport transport,
+            Owner owner,
+            ThreadOwner threads) {
         this.self = self;
         this.settings = settings;
         this.file = directory.resolve(FILE);

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
@@ -20,6 +18,8 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.LogStatus;
@@ -102,12 +102,12 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private long ticks;
 
     public ReplicaComparisons(Host host, PeerTransport transport) {
-this(host, transport, new ThreadOwner());
-}
+        this(host, transport, new ThreadOwner());
+    }
 
-public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner) {
-this.host = host;
-this.threads = owner.child();
+    public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner) {
+        this.host = host;
+        this.threads = owner.child();
         this.calls = new CompareCalls(host.self(), transport);
         this.loop = pool("compare", 1);
         this.verifiers = pool("verify", VERIFY_THREADS);
@@ -118,7 +118,7 @@ this.threads = owner.child();
     }
 
     private Executor pool(String name, int size) {
-return threads.pool(host.self().node() + "-" + name, size, MAX_QUEUED, Stop.INTERRUPT);
+        return threads.pool(host.self().node() + "-" + name, size, MAX_QUEUED, Stop.INTERRUPT);
     }
 
     static Path disputeFile(Path directory, UUID group) {

@@ -1,20 +1,20 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadFactory;
-import java.util.stream.Stream;
-import java.util.Objects;
-import java.util.Queue;
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,10 @@ public final class ClosingGroups {
                 .toArray(CompletableFuture[]::new));
         ThreadFactory closers = threads.tasks("closes-group", Stop.FINISH);
         for (int i = 0; i < Math.min(THREADS, closings.size()); i++) {
-            closers.newThread(() -> Stream.generate(waiting::poll).takeWhile(Objects::nonNull).forEach(Runnable::run)).start();
+            closers.newThread(() -> Stream.generate(waiting::poll)
+                            .takeWhile(Objects::nonNull)
+                            .forEach(Runnable::run))
+                    .start();
         }
         return closed;
     }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -9,6 +8,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.io.LinkedTrees;

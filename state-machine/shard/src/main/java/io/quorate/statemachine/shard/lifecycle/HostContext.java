@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
@@ -17,6 +16,7 @@ import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaStore;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.Lsn;
 import java.nio.file.Path;
@@ -51,12 +51,12 @@ public final class HostContext implements EngineContext {
     }
 
     @Override
-public ThreadOwner threads() {
-return host.executors().threads();
-}
+    public ThreadOwner threads() {
+        return host.executors().threads();
+    }
 
-@Override
-public Path directory() {
+    @Override
+    public Path directory() {
         return host.directory().engine(engine);
     }
 

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -8,6 +7,7 @@ import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.io.LinkedTrees;
@@ -71,7 +71,9 @@ final class ReplicaScrub {
     void tick() {
         boolean due = System.nanoTime() - dueNanos >= 0;
         if ((due || !requested.isEmpty()) && running.compareAndSet(false, true)) {
-            host.executors().threads().task(host.settings().self().node() + "-scrub", Stop.FINISH, () -> runThrottled(due))
+            host.executors()
+                    .threads()
+                    .task(host.settings().self().node() + "-scrub", Stop.FINISH, () -> runThrottled(due))
                     .start();
         }
     }

@@ -104,7 +104,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                         executors.background(),
                         this::setAside,
                         new SetAsideDirectory(settings.dataDirectory())),
-                transportOf(ReplicaComparisons.PROTOCOL), executors.threads());
+                transportOf(ReplicaComparisons.PROTOCOL),
+                executors.threads());
         this.preloads = new PreloadTable(settings, directory, disk);
         RecoveryFile recovery = new RecoveryFile(directory.recovery());
         this.lives = new ShardLives(
@@ -118,7 +119,13 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.authority = new NodeAuthority(this);
         this.damaged = new DamagedReplicas(this, disk);
         this.alone = new SoleProcess(
-                settings, recovery, lives, peers, nodeContext(), transport.forEngine(AddressExchange.PROTOCOL), authority);
+                settings,
+                recovery,
+                lives,
+                peers,
+                nodeContext(),
+                transport.forEngine(AddressExchange.PROTOCOL),
+                authority);
     }
 
     /**

@@ -1,7 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.statemachine.concurrent.ParallelSteps;
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogChain;
@@ -22,6 +20,8 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;

@@ -1,9 +1,8 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.wal.engine.ThreadOwner;
-import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
@@ -13,6 +12,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -45,7 +45,7 @@ final class SoleProcess implements AddressExchange.Owner {
     private final GrpcPeerCalls peers;
     private final IdentityWatch identity;
     private final AddressBook addresses;
-private final ThreadOwner threads;
+    private final ThreadOwner threads;
     private final NodeAuthority authority;
     private final Optional<AddressExchange> exchange;
     /** Why this process takes part in nothing, if so. */
@@ -57,7 +57,7 @@ private final ThreadOwner threads;
             ShardLives lives,
             GrpcPeerCalls peers,
             NodeContext node,
-PeerTransport transport,
+            PeerTransport transport,
             NodeAuthority authority) {
         this.authority = authority;
         this.config = config;
@@ -66,7 +66,7 @@ PeerTransport transport,
         this.peers = peers;
         this.identity = new IdentityWatch(config.self(), new SecureRandom().nextLong(), this::survivingMembers, peers);
         this.addresses = node.addresses();
-this.threads = node.executors().threads();
+        this.threads = node.executors().threads();
         this.exchange = config.exchange()
                 .map(settings -> new AddressExchange(
                         config.self(), settings, config.dataDirectory(), addresses, transport, this, threads));
@@ -176,9 +176,11 @@ this.threads = node.executors().threads();
         Collection<ServedReplicas.Served> all = lives.served().all();
         all.forEach(hosted -> hosted.shard().refuse(why));
         lives.served().multiMaster().forEach(replica -> replica.health().refuse(why));
-        ClosingGroups.begin(threads, lives.served().replicas().stream()
-                .map(replica -> (Runnable) () -> close(replica.descriptor()))
-                .toList());
+        ClosingGroups.begin(
+                threads,
+                lives.served().replicas().stream()
+                        .map(replica -> (Runnable) () -> close(replica.descriptor()))
+                        .toList());
         rememberIfLost(why);
         ClosingGroups.begin(threads, List.of(this::setAsideIfLost));
     }

@@ -19,7 +19,8 @@ class ClosingGroupsTest {
     @Test
     void aGroupThatDoesNotCloseHoldsUpNeitherTheOthersNorWhoWaitsForAll() throws IOException {
         CompletableFuture<Void> other = new CompletableFuture<>();
-        CompletableFuture<Void> closing = ClosingGroups.begin(new ThreadOwner(), List.of(hangs::join, () -> other.complete(null)));
+        CompletableFuture<Void> closing =
+                ClosingGroups.begin(new ThreadOwner(), List.of(hangs::join, () -> other.complete(null)));
         other.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
         assertThatThrownBy(() -> ClosingGroups.await(closing::isDone, Duration.ofMillis(1), "group g1"))
                 .isInstanceOf(IOException.class)
