@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Tag;
@@ -44,18 +45,21 @@ class ClosedNodeThreadsTest {
 
     /** Leaves a timer and a task behind when it stops. */
     private static final class Forgetful implements NodeModule {
+        private final CountDownLatch ended = new CountDownLatch(1);
+
         @Override
         public void start(ModuleContext node) {
             node.threads().timer("forgotten-timer", Stop.FINISH).schedule(() -> {}, 1, TimeUnit.DAYS);
             node.threads()
-                    .task("forgotten-task", Stop.INTERRUPT, Forgetful::parkUntilInterrupted)
+                    .task("forgotten-task", Stop.INTERRUPT, this::parkUntilInterrupted)
                     .start();
         }
 
-        private static void parkUntilInterrupted() {
+        private void parkUntilInterrupted() {
             while (!Thread.currentThread().isInterrupted()) {
                 LockSupport.park();
             }
+            ended.countDown();
         }
 
         @Override
@@ -64,13 +68,14 @@ class ClosedNodeThreadsTest {
 
     @Test
     void aClosedNodeWithAllEnginesFailoverAndHttpLeavesNoThread() throws Exception {
+        Forgetful forgetful = new Forgetful();
         Set<Thread> before = Thread.getAllStackTraces().keySet();
         try (QuorateServer server = QuorateServer.builder(QuorateNode.builder("t1", address, directory))
                         .http(http)
                         .failover()
                         .start();
                 ClusterAdmin admin = ClusterAdmin.of(address)) {
-            NodeModules.attach(server.node(), new Forgetful());
+            NodeModules.attach(server.node(), forgetful);
             admin.init(1);
             for (String engine : List.of("raft", "paxos", "gossip")) {
                 ShardId shard = new ShardId(engine);
@@ -96,6 +101,9 @@ class ClosedNodeThreadsTest {
                         .anyMatch(it -> it.startsWith(name)));
             }
         }
+        assertThat(forgetful.ended.getCount())
+                .as("tasks that the close has not awaited")
+                .isZero();
         await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(startedSince(before)).isEmpty());
     }
