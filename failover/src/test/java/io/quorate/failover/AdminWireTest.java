@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.ArbiterProtocol;
+import io.quorate.failover.backup.PlaceOps;
 import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
@@ -58,6 +59,7 @@ class AdminWireTest {
             LogOps.class,
             BackupOps.class,
             ScheduleOps.class,
+            PlaceOps.class,
             HandOverOps.class,
             RecoveryProtocol.class,
             SalvageOperations.class,

@@ -67,7 +67,7 @@ public final class ServerBuilder {
         return this;
     }
 
-    /** Allows places for the cluster's backup schedule; by default there is none. Give every node the same settings. */
+    /** Allows places for the backups and restores that the cluster runs; by default there is none. Give every node the same settings. */
     public ServerBuilder backups(BackupSettings settings) {
         this.backups = Objects.requireNonNull(settings, "settings");
         return this;

@@ -73,6 +73,11 @@ class HttpAccessTest {
             operator POST /api/v1/shards/{shard}/split
             operator POST /api/v1/shards/{shard}/switchover
             reader GET /api/v1/backups/schedule
+            operator PUT /api/v1/backups/schedule
+            operator DELETE /api/v1/backups/schedule
+            operator GET /api/v1/backups
+            operator POST /api/v1/backups
+            operator POST /api/v1/backups/restore
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query

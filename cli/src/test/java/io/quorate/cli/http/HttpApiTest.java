@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.command.Main;
 import io.quorate.cli.http.ApiCaller.Exchange;
 import io.quorate.cli.process.FreePorts;
-import io.quorate.failover.backup.BackupSchedule;
-import io.quorate.failover.backup.BackupScheduleAdmin;
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.api.ClusterApi;
@@ -378,16 +376,10 @@ class HttpApiTest {
     }
 
     @Test
-    void theBackupScheduleIsShownWhileItExists() {
-        BackupScheduleAdmin schedules = BackupScheduleAdmin.of(admin);
-        schedules.set(new BackupSchedule(backupPlace, Duration.ofHours(1), 3));
-        try {
-            api.get("backups/schedule").expect(200, "\"everyMillis\":3600000,\"keep\":3");
-        } finally {
-            schedules.remove();
-        }
-        assertThat(api.get("backups/schedule").expect(200).json().has("schedule"))
-                .isFalse();
+    void backupsUseOnlyAllowedPlaces() {
+        BackupRouteChecks checks = new BackupRouteChecks(api, admin, backupPlace);
+        checks.backUpAndRestore();
+        checks.setAndRemoveTheSchedule();
     }
 
     @Test

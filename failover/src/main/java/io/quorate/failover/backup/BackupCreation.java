@@ -12,7 +12,6 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.util.HashMap;
@@ -24,7 +23,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 
 /** Copies shards until the cluster's inventory is the same before and after, and then commits the backup. */
-final class BackupCreation {
+final class BackupCreation implements BackupProcedure.Copying {
     private static final int MAX_ROUNDS = 20;
     /** A change of leader ends a copy, which is then started again. */
     private static final int MAX_FAILURES_IN_A_ROW = 3;
@@ -35,6 +34,9 @@ final class BackupCreation {
     private final BackupReport report;
     private final Map<Source, SavedShard> saved = new HashMap<>();
     private final boolean scheduled;
+    private final Map<String, String> zones = new TreeMap<>();
+    private Optional<FailoverJson.Policy> failover = Optional.empty();
+    private long startedMillis;
     private List<SavedShard> earlier = List.of();
     private int copies;
     private int failures;
@@ -49,15 +51,28 @@ final class BackupCreation {
     }
 
     StoredBackup run() throws IOException {
-        long startedMillis = System.currentTimeMillis();
-        Map<String, String> zones = new TreeMap<>();
+        int number = begin();
+        return place.commit(number, copy(number, UUID.randomUUID()));
+    }
+
+    static String failed(IOException cause) {
+        return "the backup failed: " + BackupException.describe(cause);
+    }
+
+    /** Reads the cluster's settings, and claims a number. */
+    @Override
+    public int begin() throws IOException {
+        startedMillis = System.currentTimeMillis();
         calls.nodes(calls.deadline()).stream()
                 .filter(node -> !node.zone().isEmpty())
                 .forEach(node -> zones.put(node.node().value(), node.zone()));
-        Optional<FailoverJson.Policy> failover =
-                ClusterSettings.failoverOf(admin).map(FailoverJson::write);
-        ClusterId cluster = admin.cluster().orElseThrow();
-        int number = place.begin(cluster, scheduled);
+        failover = ClusterSettings.failoverOf(admin).map(FailoverJson::write);
+        return place.begin(admin.cluster().orElseThrow(), scheduled);
+    }
+
+    /** Copies the shards, and returns the manifest to commit. A failure gives the number up. */
+    @Override
+    public BackupManifest copy(int number, UUID id) throws IOException {
         ShardInventory inventory;
         List<SavedFamily> lineage;
         try {
@@ -68,6 +83,7 @@ final class BackupCreation {
             }
             inventory = copyAll(place.folder(number));
             lineage = lineageOf(inventory);
+            report.checkNotStopped();
         } catch (IOException | RuntimeException e) {
             discard(place.folder(number).below(BackupPlace.DATA)); // This comes first, because the disk may be full.
             place.release(number);
@@ -89,19 +105,17 @@ final class BackupCreation {
         List<SavedShard> shards = inventory.shards().stream()
                 .map(shard -> saved.get(shard).withStandby(inventory.restoresAsStandby(shard)))
                 .toList();
-        return place.commit(
-                number,
-                new BackupManifest(
-                        UUID.randomUUID(),
-                        cluster,
-                        startedMillis,
-                        shards,
-                        inventory.routes(),
-                        zones,
-                        failover,
-                        lineage,
-                        report.gaps(),
-                        scheduled));
+        return new BackupManifest(
+                id,
+                admin.cluster().orElseThrow(),
+                startedMillis,
+                shards,
+                inventory.routes(),
+                zones,
+                failover,
+                lineage,
+                report.gaps(),
+                scheduled);
     }
 
     private List<SavedFamily> lineageOf(ShardInventory inventory) {

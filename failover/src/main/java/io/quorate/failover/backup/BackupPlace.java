@@ -30,6 +30,7 @@ import java.util.regex.Pattern;
  * backup-N/manifest        a {@link BackupManifest}, or the word "abandoned"
  * backup-N/expired         the backup no longer counts; later ones may still need some of its data
  * schedule-ID              shows a node that it sees the place for which the schedule was set
+ * operation-ID             the same for a backup that the cluster runs; deleted at its end
  * </pre>
  *
  * <p>The manifest's name can be taken only once. So a backup is either committed or abandoned, and only an abandoned or
@@ -41,11 +42,23 @@ final class BackupPlace {
     private static final String MANIFEST = "manifest";
     private static final String UNFINISHED = "unfinished";
     private static final String EXPIRED = "expired";
-    private static final String MARKER = "schedule-";
+
     private static final String SCHEDULED_CLAIM = "scheduled ";
     private static final int MAX_CLAIMS = 10;
     private static final Bytes ABANDONED = Bytes.utf8("abandoned\n");
     private static final Pattern NAME = Pattern.compile("backup-([1-9][0-9]{0,8})/([^/]+).*");
+
+    /** What a marker is for. */
+    enum Purpose {
+        SCHEDULE("schedule-"),
+        OPERATION("operation-");
+
+        private final String prefix;
+
+        Purpose(String prefix) {
+            this.prefix = prefix;
+        }
+    }
 
     private final BackupFolder root;
     private final BackupReport report;
@@ -146,16 +159,29 @@ final class BackupPlace {
         }
     }
 
-    /** Checks that the cluster's backups can go here, and leaves the marker of a schedule. */
-    void mark(UUID schedule, ClusterId cluster) throws IOException {
+    /** Checks that the cluster's backups can go here, and leaves a marker. */
+    void mark(Purpose purpose, UUID id, ClusterId cluster) throws IOException {
         checkUsable(list(), cluster);
-        root.content().putIfAbsent(MARKER + schedule, Bytes.utf8(schedule + "\n"));
+        root.content().putIfAbsent(purpose.prefix + id, Bytes.utf8(id + "\n"));
+    }
+
+    /** Deletes the marker of an operation. One that stays harms nothing. */
+    void unmark(UUID id) {
+        try {
+            root.delete(Purpose.OPERATION.prefix + id);
+        } catch (IOException e) {
+            report.warn("an unused marker stays in " + root + ": " + BackupException.describe(e));
+        }
+    }
+
+    void checkWritable() throws IOException {
+        WriteProbe.check(root.content());
     }
 
     /** Returns false also if the marker was written with another key. */
-    boolean hasMarker(UUID schedule) throws IOException {
+    boolean hasMarker(Purpose purpose, UUID id) throws IOException {
         try {
-            return root.content().get(MARKER + schedule).equals(Bytes.utf8(schedule + "\n"));
+            return root.content().get(purpose.prefix + id).equals(Bytes.utf8(id + "\n"));
         } catch (NoSuchFileException | ArchiveDamagedException e) {
             return false;
         }
@@ -168,7 +194,7 @@ final class BackupPlace {
                 break;
             }
         }
-        WriteProbe.check(root.content());
+        checkWritable();
     }
 
     /** Claims the next number. */
@@ -331,14 +357,35 @@ final class BackupPlace {
 
     /** Ends a claim, and deletes the backup's data unless it was committed. */
     void release(int number) {
-        BackupFolder folder = folder(number);
         try {
-            if (folder.putIfAbsent(MANIFEST, ABANDONED) || isAbandoned(number)) {
-                folder.below(DATA).clear();
-            }
-            folder.delete(UNFINISHED);
+            endClaim(number);
         } catch (IOException e) {
-            report.warn("unused objects stay in " + folder + ": " + BackupException.describe(e));
+            report.warn("unused objects stay in " + folder(number) + ": " + BackupException.describe(e));
         }
+    }
+
+    /** As {@link #release}. Once it has returned, the holder of the claim can no longer commit. */
+    void endClaim(int number) throws IOException {
+        BackupFolder folder = folder(number);
+        if (folder.putIfAbsent(MANIFEST, ABANDONED) || isAbandoned(number)) {
+            folder.below(DATA).clear();
+        }
+        folder.delete(UNFINISHED);
+    }
+
+    /** Returns whether a number holds the committed backup with this id. */
+    boolean isCommitted(int number, UUID id) throws IOException {
+        return listCurrent().getOrDefault(number, Set.of()).contains(MANIFEST)
+                && !isAbandoned(number)
+                && read(number).manifest().id().equals(id);
+    }
+
+    /** Completes the commit of another runner, which may have stopped right after it wrote the manifest. */
+    StoredBackup adoptCommit(int number) throws IOException {
+        if (folder(number).list(UNFINISHED).isEmpty()) {
+            checkSurvived(number);
+        }
+        release(number);
+        return read(number);
     }
 }

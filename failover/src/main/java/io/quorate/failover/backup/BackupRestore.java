@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.BackupSteps.Step;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -19,6 +20,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,9 +44,9 @@ final class BackupRestore {
         this.report = report;
     }
 
-    /** Returns the shards in the scope, including those that an earlier run has restored. */
-    List<SavedShard> run() throws IOException {
-        List<SavedShard> chosen = chosen();
+    /** Checks the cluster and changes nothing. Returns the steps that earlier runs have left, in their order. */
+    List<Step> plan() {
+        List<SavedShard> chosen = chosen(backup, scope.shards());
         UUID id = backup.manifest().id();
         Map<ShardId, Mark> marks = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
                 .filter(mark -> mark.backup().equals(id))
@@ -67,41 +69,47 @@ final class BackupRestore {
                 shards.add(shard);
             }
         }
-        verify(shards);
+        List<Step> steps = new ArrayList<>();
+        steps.add(() -> verify(shards));
         if (shards.stream()
                 .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
-            target.nodes().forEach(this::checkNode); // Placement could choose any of them.
+            steps.add(() -> target.nodes().forEach(this::checkNode)); // Placement could choose any of them.
         }
-
         if (withSettings) {
-            settings.restoreZones(target.nodes());
+            steps.add(() -> settings.restoreZones(target.nodes()));
         }
-        restoreLineage(existing.keySet());
-        restoreStates(shards);
+        steps.add(() -> restoreLineage(existing.keySet()));
+        steps.addAll(stateSteps(shards));
         if (withSettings) {
-            settings.restoreRoutes();
-            settings.restoreFailover();
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
-            calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.FINISHED, 0));
+            steps.add(settings::restoreRoutes);
+            steps.add(settings::restoreFailover);
+            steps.add(() -> calls.onMetadata(BackupOps.MARK, new Mark(ShardId.METADATA, id, group, Stage.FINISHED, 0)));
         }
         for (RestoredShard shard : shards) {
-            shard.configure();
-            shard.finish(scope.files());
+            steps.add(shard::configure);
+            steps.add(() -> shard.finish(scope.files()));
         }
-        return chosen;
+        return steps;
     }
 
-    private List<SavedShard> chosen() {
+    /** Returns the outcome, which includes the shards that an earlier run has restored. */
+    BackupResult result() {
+        return report.result(backup, chosen(backup, scope.shards()));
+    }
+
+    /** @param wanted empty for all */
+    static List<SavedShard> chosen(StoredBackup backup, List<ShardId> wanted) {
         List<SavedShard> all = backup.manifest().shards();
         List<ShardId> names = all.stream().map(SavedShard::name).toList();
-        for (ShardId shard : scope.shards()) {
+        for (ShardId shard : wanted) {
             if (!names.contains(shard)) {
                 throw new BackupException(
                         BackupException.Reason.NOT_FOUND, "the backup has no shard " + shard + ", only " + names);
             }
         }
         return all.stream()
-                .filter(shard -> scope.shards().isEmpty() || scope.shards().contains(shard.name()))
+                .filter(shard -> wanted.isEmpty() || wanted.contains(shard.name()))
                 .toList();
     }
 
@@ -141,6 +149,10 @@ final class BackupRestore {
         }
     }
 
+    static String unfinished(IOException cause) {
+        return BackupException.describe(cause) + "; the restore is unfinished, so repeat this command";
+    }
+
     /** Returns the failure for a backup that cannot be used. */
     static BackupException refusal(IOException cause) {
         return new BackupException(
@@ -167,14 +179,18 @@ final class BackupRestore {
         }
     }
 
-    /** Each shard elects its leader while the next ones are loaded. */
-    private void restoreStates(List<RestoredShard> shards) throws IOException {
-        shards.forEach(RestoredShard::reserve);
-        for (RestoredShard shard : shards) {
-            shard.load(scope.nodesMayRead());
-        }
-        for (RestoredShard shard : shards) {
-            shard.open();
-        }
+    /**
+     * Each shard elects its leader while the next ones are loaded. {@link RestoreAbort} relies on this: none is promoted before all are
+     * loaded. Gossip shards come last, because they take writes as soon as they are loaded.
+     */
+    private List<Step> stateSteps(List<RestoredShard> shards) {
+        List<Step> steps = new ArrayList<>();
+        shards.forEach(shard -> steps.add(shard::reserve));
+        shards.stream()
+                .sorted(Comparator.comparing(
+                        shard -> shard.saved().descriptor().consensus().isMultiMaster()))
+                .forEach(shard -> steps.add(() -> shard.load(scope.nodesMayRead())));
+        shards.forEach(shard -> steps.add(shard::open));
+        return steps;
     }
 }

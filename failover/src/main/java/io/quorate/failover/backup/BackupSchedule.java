@@ -10,6 +10,12 @@ import java.time.Duration;
  * @param keep how many scheduled backups stay, from 1 to 10,000; the newest complete one always stays
  */
 public record BackupSchedule(String place, Duration every, int keep) {
+    /** The period of the command and of HTTP, unless the caller names one. */
+    public static final Duration DEFAULT_EVERY = Duration.ofHours(1);
+
+    /** The same for {@code keep}. */
+    public static final int DEFAULT_KEEP = 24;
+
     private static final int MAX_KEEP = 10_000;
 
     public BackupSchedule {

@@ -5,7 +5,7 @@ import io.quorate.statemachine.node.QuorateNode;
 import java.util.Optional;
 
 /**
- * Runs the cluster's backup schedule while its node leads the metadata shard. Start one on every node; {@code QuorateServer} does. It
+ * Runs the cluster's backup schedule while its node leads the metadata shard, and gives backups and restores in the cluster their places. Start one on every node; {@code QuorateServer} does. It
  * stops when it or the node is closed. Thread-safe.
  */
 public final class BackupScheduler implements AutoCloseable {

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a node may do for a backup schedule. None of it leaves the node. Give all nodes the same settings.
+ * What a node may do for backups, restores and the schedule. None of it leaves the node. Give all nodes the same settings.
  *
- * @param places absolute directories, and {@code s3://bucket/prefix}; a schedule may name these, and places below them
+ * @param places absolute directories, and {@code s3://bucket/prefix}; an operator may name these, and places below them
  * @param stores opens an allowed place with the node's own endpoint and credentials, and does not encrypt
  * @param key the AES key of 16, 24 or 32 bytes that encrypts the backups
  */

@@ -21,7 +21,7 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>The methods block, and run in the caller's process. They throw a {@link BackupException} about the place or a backup, and an {@link
- * io.quorate.statemachine.service.AdminException} about the cluster. Immutable.
+ * io.quorate.statemachine.service.AdminException} about the cluster. {@code OperationsAdmin} lets the cluster do the work instead. Immutable.
  */
 public final class Backups {
     private final ArchiveStore store;
@@ -55,12 +55,15 @@ public final class Backups {
 
     /** Adds a full backup, which shares no data with any other and never expires. */
     public BackupResult create(ClusterAdmin admin) {
-        BackupReport report = new BackupReport(listener);
+        return create(admin, report());
+    }
+
+    BackupResult create(ClusterAdmin admin, BackupReport report) {
         try {
             StoredBackup backup = new BackupCreation(admin, place(report), report, false).run();
             return report.result(backup, backup.manifest().shards());
         } catch (IOException e) {
-            throw new BackupException(Reason.FAILED, "the backup failed: " + BackupException.describe(e), e);
+            throw new BackupException(Reason.FAILED, BackupCreation.failed(e), e);
         }
     }
 
@@ -97,24 +100,35 @@ public final class Backups {
      * @param number empty for the newest finished backup
      */
     public BackupResult restore(ClusterAdmin admin, Optional<Integer> number, RestoreOptions options) {
-        BackupReport report = new BackupReport(listener);
-        StoredBackup backup;
+        BackupReport report = report();
+        return restore(admin, open(number, report), options, report);
+    }
+
+    static BackupResult restore(ClusterAdmin admin, StoredBackup backup, RestoreOptions options, BackupReport report) {
+        BackupRestore restore = new BackupRestore(admin, backup, options, report);
         try {
-            backup = place(report).open(number);
+            for (BackupSteps.Step step : restore.plan()) {
+                step.run();
+            }
+            return restore.result();
         } catch (IOException e) {
-            throw BackupRestore.refusal(e);
-        }
-        try {
-            return report.result(backup, new BackupRestore(admin, backup, options, report).run());
-        } catch (IOException e) {
-            throw new BackupException(
-                    Reason.FAILED,
-                    BackupException.describe(e) + "; the restore is unfinished, so repeat this command",
-                    e);
+            throw new BackupException(Reason.FAILED, BackupRestore.unfinished(e), e);
         }
     }
 
-    private BackupPlace place(BackupReport report) {
+    StoredBackup open(Optional<Integer> number, BackupReport report) {
+        try {
+            return place(report).open(number);
+        } catch (IOException e) {
+            throw BackupRestore.refusal(e);
+        }
+    }
+
+    BackupReport report() {
+        return new BackupReport(listener);
+    }
+
+    BackupPlace place(BackupReport report) {
         return new BackupPlace(store, key, report);
     }
 }

@@ -1,6 +1,8 @@
 package io.quorate.failover.backup;
 
+import io.quorate.failover.backup.BackupPlace.Purpose;
 import io.quorate.failover.backup.ScheduleOps.Marker;
+import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -24,7 +26,7 @@ final class NodePlaces {
     /** @throws AdminException {@code REFUSED} unless the cluster's backups can go to the place */
     void mark(Marker marker, ClusterId cluster) {
         try {
-            open(marker.place(), new BackupReport(BackupListener.NONE)).mark(marker.id(), cluster);
+            open(marker.place(), new BackupReport(BackupListener.NONE)).mark(Purpose.SCHEDULE, marker.id(), cluster);
         } catch (IOException e) {
             throw refusal(marker, BackupException.describe(e));
         } catch (IllegalArgumentException | BackupException e) {
@@ -36,7 +38,7 @@ final class NodePlaces {
     BackupPlace open(Marker marker, BackupReport report) {
         try {
             BackupPlace place = open(marker.place(), report);
-            if (!place.hasMarker(marker.id())) {
+            if (!place.hasMarker(Purpose.SCHEDULE, marker.id())) {
                 throw refusal(
                         marker,
                         "it cannot read the schedule's marker there; all voters of meta need the same storage, mounted at the same"
@@ -47,6 +49,44 @@ final class NodePlaces {
             throw refusal(marker, BackupException.describe(e));
         } catch (IllegalArgumentException e) {
             throw refusal(marker, e.getMessage());
+        }
+    }
+
+    /** What a node does with a place. */
+    interface Use<R> {
+        R apply(BackupPlace place) throws IOException;
+    }
+
+    /** @throws AdminException {@code REFUSED} if the place is not allowed or its use fails, or {@link PlaceOps#UNKNOWN_BACKUP} */
+    <R> R use(String place, BackupReport report, Use<R> use) {
+        String cannot = "node " + node + " cannot use " + place + ": ";
+        try {
+            return use.apply(open(place, report));
+        } catch (IOException e) {
+            throw new AdminException(
+                    BackupSteps.isInterrupt(e) ? "INTERRUPTED" : "REFUSED", cannot + BackupException.describe(e), e);
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("REFUSED", cannot + e.getMessage(), e);
+        } catch (BackupException e) {
+            boolean missing = e.reason() == BackupException.Reason.NOT_FOUND;
+            throw new AdminException(missing ? PlaceOps.UNKNOWN_BACKUP : "REFUSED", cannot + e.getMessage(), e);
+        }
+    }
+
+    /** @throws AdminException {@code NOT_INITIALIZED}, which may pass, because a node starts its modules one after the other */
+    static NodePlaces of(ProcedureKind.Connections connections) {
+        return connections
+                .offered(NodePlaces.class)
+                .orElseThrow(
+                        () -> new AdminException("NOT_INITIALIZED", "the metadata leader runs no BackupScheduler"));
+    }
+
+    /** @throws AdminException {@link ProcedureKind#NEEDS_CALLER} if this node cannot use the place in this way */
+    static void checkRunnable(ProcedureKind.Connections connections, String place, Use<?> use) {
+        try {
+            of(connections).use(place, PlaceService.silent(), use);
+        } catch (AdminException e) {
+            throw new AdminException(ProcedureKind.NEEDS_CALLER, e.getMessage(), e);
         }
     }
 

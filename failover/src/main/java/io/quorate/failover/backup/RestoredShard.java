@@ -146,7 +146,14 @@ final class RestoredShard {
     }
 
     private void store(Mark next) {
-        calls.onMetadata(BackupOps.MARK, next);
+        try {
+            calls.onMetadata(BackupOps.ADVANCE, next);
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            calls.onMetadata(BackupOps.MARK, next); // The metadata leader runs release 0.3.
+        }
         mark = next;
     }
 
@@ -165,7 +172,19 @@ final class RestoredShard {
         if (record.awaitsState()) {
             SavedState state = saved.state().orElseThrow();
             report.progress("loading shard " + name, state.sizeBytes());
-            restoreOf(backup.placeOf(state).filter(place -> nodesMayRead)).load(record);
+            Optional<String> place = backup.placeOf(state).filter(found -> nodesMayRead);
+            try {
+                restoreOf(place).load(record);
+            } catch (IOException e) {
+                if (Thread.currentThread().isInterrupted()
+                        || BackupSteps.clusterCause(e).isPresent()) {
+                    throw e;
+                }
+                // A member that has restarted has lost what it was sent. One that is down fails the next attempt's
+                // first call.
+                report.progress(BackupException.describe(e) + "; trying again");
+                restoreOf(place).load(record);
+            }
         }
     }
 
@@ -283,7 +302,10 @@ final class RestoredShard {
             store(mark.at(Stage.FINISHED));
             return;
         }
-        store(mark.at(Stage.CONFIGURED)); // An earlier run may have finished without the files.
+        if (mark.stage() == Stage.FINISHED) { // An earlier run has finished without the files.
+            mark = mark.at(Stage.CONFIGURED);
+            calls.onMetadata(BackupOps.MARK, mark);
+        }
         if (admin.typed().leader(name).isStandby()) {
             report.lacks("standby " + name + " cannot take its striped files; promote it, and repeat this command");
             return;
@@ -292,7 +314,7 @@ final class RestoredShard {
             ObjectBatch batch = objects.store().batch();
             for (SavedFile file : files) {
                 if (objects.store().find(file.name()).isEmpty()) {
-                    report.progress("writing striped file " + name + ":" + file.name());
+                    report.progressOfFile("writing", name, file.name());
                     NewObject wanted = new NewObject(
                             file.name(), fit(file.form(), "such files").orElseThrow(), Optional.empty());
                     batch.write(wanted, backup.open(file, report.bytes("written")), file.sizeBytes());

@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.UnaryOperator;
 
-/** Serves the {@link ScheduleOps}, drives the {@link ScheduleLoop} from the node's timer, and reports an overdue backup. */
+/** Serves the {@link ScheduleOps} and {@link PlaceOps}, drives the {@link ScheduleLoop} from the node's timer, and reports an overdue backup. */
 final class ScheduleModule implements NodeModule {
     private static final long TICK_MILLIS = 500;
     private static final int MAX_CONFLICTS = 5;
@@ -38,6 +38,8 @@ final class ScheduleModule implements NodeModule {
     @Override
     public void start(ModuleContext node) {
         NodePlaces places = new NodePlaces(node.self().node(), settings);
+        node.offer(NodePlaces.class, places);
+        PlaceService.serve(node, places);
         node.serve(ScheduleOps.MARK, marker -> {
             checkLevel(node.requireLedMetadata());
             places.mark(marker, node.cluster());

@@ -195,7 +195,7 @@ final class ShardBackup {
         if (!names.isEmpty()) {
             try (ClusterObjects objects = admin.objects(shard)) {
                 for (String name : names) {
-                    report.progress("copying striped file " + shard + ":" + name);
+                    report.progressOfFile("copying", shard, name);
                     copyNewest(objects.store(), name, Optional.ofNullable(known.get(name)))
                             .ifPresent(files::add);
                 }

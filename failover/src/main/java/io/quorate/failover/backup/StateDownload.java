@@ -139,12 +139,18 @@ final class StateDownload implements AutoCloseable {
     public void close() {
         writer.shutdown();
         writing.exceptionally(reportedOrUnneeded -> null).join();
+        // An aborted backup must free the copy as well, because a node gives out only a few at once.
+        boolean interrupted = Thread.interrupted();
         try {
             if (copy.isEmpty()) {
                 calls.call(address, LogOps.END_SNAPSHOT, id);
             }
         } catch (AdminException e) {
             log.debug("[{}] the node ends the copy after its own timeout", shard, e);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }

@@ -1,5 +1,12 @@
 package io.quorate.failover.operations;
 
+import io.quorate.failover.backup.BackupInfo;
+import io.quorate.failover.backup.BackupKind;
+import io.quorate.failover.backup.BackupResult;
+import io.quorate.failover.backup.Backups;
+import io.quorate.failover.backup.ClusterPlaces;
+import io.quorate.failover.backup.RestoreKind;
+import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.failover.procedure.OperationClient;
 import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.OperationStatus.State;
@@ -9,6 +16,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -21,10 +29,12 @@ public final class OperationsAdmin {
 
     private final ClusterCalls calls;
     private final OperationClient client;
+    private final ClusterPlaces places;
 
     private OperationsAdmin(ClusterAdmin admin) {
         this.calls = NodeModules.calls(admin);
         this.client = new OperationClient(admin);
+        this.places = new ClusterPlaces(admin);
     }
 
     /** Returns an instance that uses the connections and the timeout of a {@link ClusterAdmin}, for as long as that is open. */
@@ -53,6 +63,33 @@ public final class OperationsAdmin {
      */
     public OperationStatus startSwitchover(SwitchoverOptions options) {
         return start(SwitchoverOptions.KIND, options);
+    }
+
+    /**
+     * Starts a full backup, as {@link Backups#create} makes one, with the nodes' own credentials and key. Its report is a {@link BackupResult}.
+     *
+     * @param place an absolute directory or {@code s3://bucket/prefix}, as the nodes see it
+     * @throws AdminException {@code REFUSED} unless the voters of the metadata allow the place, and see the same storage there; {@code
+     *     OPERATION_RUNNING} while another backup is written to it
+     */
+    public OperationStatus startBackup(String place) {
+        return places.startBackup(place, arguments -> start(BackupKind.NAME, arguments));
+    }
+
+    /**
+     * Starts a restore, as {@link Backups#restore} makes one, or returns the same one that is running. The place is as for {@link #startBackup},
+     * so {@code nodesMayRead} is ignored. Its report is a {@link BackupResult}.
+     *
+     * @param number empty for the newest finished backup
+     * @throws AdminException {@code UNKNOWN_BACKUP} if the backup, or a chosen shard of it, does not exist
+     */
+    public OperationStatus startRestore(String place, Optional<Integer> number, RestoreOptions options) {
+        return start(RestoreKind.NAME, places.prepareRestore(place, number, options));
+    }
+
+    /** Returns the finished backups that the metadata leader sees in a place that it allows, the oldest first. It needs the role operator. */
+    public List<BackupInfo> listBackups(String place) {
+        return places.list(place);
     }
 
     private OperationStatus start(String kind, Record options) {

@@ -63,6 +63,11 @@ final class NodeConnections implements ProcedureKind.Connections, AutoCloseable 
         return memo;
     }
 
+    @Override
+    public <T> Optional<T> offered(Class<T> type) {
+        return node.offered(type);
+    }
+
     boolean mayHaveChanged() {
         return opened.stream().anyMatch(ClusterAdmin::mayHaveChanged);
     }

@@ -25,6 +25,11 @@ public interface ProcedureKind<A extends Record> {
 
         void progress(String line);
 
+        /** Returns what another module of the node offers. A caller's process has no such thing. */
+        default <T> Optional<T> offered(Class<T> type) {
+            return Optional.empty();
+        }
+
         /** Returns the record in the operation's intent. Before an intent is stored, it is empty and kept in memory. */
         default Memo memo() {
             return Memo.inMemory();

@@ -18,7 +18,12 @@ final class ApiErrors {
         int status =
                 switch (failure.error()) {
                     case "INVALID" -> 400;
-                    case "UNKNOWN_SHARD", "UNKNOWN_PEER", "UNKNOWN_NODE", "UNKNOWN_LOSS", "UNKNOWN_OPERATION_ID" -> 404;
+                    case "UNKNOWN_SHARD",
+                            "UNKNOWN_PEER",
+                            "UNKNOWN_NODE",
+                            "UNKNOWN_LOSS",
+                            "UNKNOWN_BACKUP",
+                            "UNKNOWN_OPERATION_ID" -> 404;
                     case "POSITION_GONE", "SHARD_REPLACED" -> 410;
                     case "FAILED", "METADATA_DAMAGED", "INTERNAL" -> 500;
                     case "UNSUPPORTED", "UNKNOWN_OPERATION" -> 501;

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.backup.PlaceOps;
 import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
@@ -63,6 +64,12 @@ public final class ClusterApi implements NodeModule {
                 status("operations", OperationOps.LIST, OperationApi::list, ApiInput.TIMEOUT),
                 status("operations/{operation}", OperationOps.SHOW, OperationApi::get, ApiInput.TIMEOUT),
                 admin("POST", "operations/{operation}/abort", OperationOps.ABORT, OperationApi::abort),
+                admin("GET", "backups", PlaceOps.LIST, BackupApi::list, BackupApi.PLACE),
+                admin("POST", "backups", OperationOps.SUBMIT, BackupApi::create),
+                admin("POST", "backups/restore", OperationOps.SUBMIT, BackupApi::restore),
+                status("backups/schedule", ScheduleOps.GET, BackupApi::schedule, ApiInput.TIMEOUT),
+                admin("PUT", "backups/schedule", ScheduleOps.SET, BackupApi::setSchedule),
+                admin("DELETE", "backups/schedule", ScheduleOps.REMOVE, BackupApi::removeSchedule),
                 admin("POST", "shards/{shard}/split", OperationOps.SUBMIT, OperationApi::split),
                 admin("POST", "shards/{shard}/switchover", OperationOps.SUBMIT, OperationApi::switchover));
     }
@@ -119,7 +126,6 @@ public final class ClusterApi implements NodeModule {
                         Set.of(ApiInput.TIMEOUT),
                         ShardApi::changeSlot),
                 admin("DELETE", SLOT, LogOps.CHANGE_SLOT, ShardApi::dropSlot, ApiInput.CONFIRM),
-                status("backups/schedule", ScheduleOps.GET, BackupApi::schedule, ApiInput.TIMEOUT),
                 status("losses", LossOps.LIST, LossApi::list, ApiInput.TIMEOUT),
                 admin("DELETE", "losses/{loss}", LossOps.CLEAR, LossApi::acknowledge, ApiInput.CONFIRM),
                 status("planner", FailoverModule.STATUS, PlannerApi::status, ApiInput.TIMEOUT),

@@ -90,7 +90,7 @@ final class OperationApi {
         return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startSwitchover(options)));
     }
 
-    private static HttpReply accepted(OperationStatus operation) {
+    static HttpReply accepted(OperationStatus operation) {
         return ApiJson.reply(202, OperationView.of(operation));
     }
 }

@@ -7,8 +7,10 @@ import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.Output;
 import io.quorate.failover.backup.BackupInfo;
+import io.quorate.failover.backup.BackupJob;
 import io.quorate.failover.backup.BackupListener;
 import io.quorate.failover.backup.BackupResult;
 import io.quorate.failover.backup.Backups;
@@ -19,8 +21,10 @@ import io.quorate.topology.ShardId;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -125,12 +129,38 @@ public final class BackupCommand extends CommandGroup {
 
         /** Opens the place for reading. */
         Backups backups() {
-            return open(true);
+            return open(storage.locateBackups(place, true, output));
         }
 
-        Backups open(boolean reading) {
-            return storage.backups(storage.locateBackups(place, reading, output))
-                    .withListener(new Progress(output));
+        private Backups open(String located) {
+            return storage.backups(located).withListener(new Progress(output));
+        }
+
+        /** Lets the cluster do the work if it can, and returns the exit status. */
+        int run(
+                ClusterOptions cluster,
+                Following following,
+                boolean reading,
+                String outcome,
+                Function<BackupJob, Optional<BackupResult>> work) {
+            String located = storage.locateBackups(place, reading, output);
+            Backups backups = open(located);
+            String forNodes = ArchiveOptions.forNodes(located);
+            return cluster.admin(
+                            output::progress,
+                            admin -> work.apply(new BackupJob(
+                                    admin,
+                                    backups,
+                                    forNodes,
+                                    following.detaches(),
+                                    (kind, arguments, ended, own) -> following.run(
+                                            admin,
+                                            output,
+                                            Following.Request.of(kind, arguments, Map.of("place", forNodes)),
+                                            ended,
+                                            own))))
+                    .map(result -> print(result, outcome))
+                    .orElse(ExitCode.OK.status());
         }
 
         /** Returns the exit status. */
@@ -172,16 +202,19 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Adds a full backup to PLACE, while the cluster serves.",
                 "",
-                "Earlier backups stay. Only this command needs to reach PLACE."
+                "Earlier backups stay. The cluster writes it if the nodes' backupPlaces allow PLACE, and they see it with the same key; otherwise this command does."
             },
             footer = "  quorate backup create s3://bucket/backups")
     static final class Create extends OnPlace {
         @Mixin
         private ClusterOptions cluster;
 
+        @Mixin
+        private Following following;
+
         @Override
         public Integer call() {
-            return print(cluster.admin(output::progress, open(false)::create), "written");
+            return run(cluster, following, false, "written", BackupJob::create);
         }
     }
 
@@ -218,7 +251,8 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Checks a backup, and creates its shards in a cluster.",
                 "",
-                "The nodes may have other names, or be fewer. Nothing is overwritten. After an interruption, repeat the command."
+                "The nodes may have other names, or be fewer. Nothing is overwritten.",
+                "The cluster does the work where it would for 'backup create'. Otherwise, repeat the command after an interruption."
             },
             footer = "  quorate backup restore /mnt/backups")
     static final class Restore extends OnBackup {
@@ -241,12 +275,13 @@ public final class BackupCommand extends CommandGroup {
                         "In another cluster, restore a test copy that has no tie to the original's standbys and successors.")
         private boolean independent;
 
+        @Mixin
+        private Following following;
+
         @Override
         public Integer call() {
-            Backups backups = backups();
             RestoreOptions options = new RestoreOptions(shards, !withoutFiles, !storage.hasEndpoint(), independent);
-            return print(
-                    cluster.admin(output::progress, admin -> backups.restore(admin, number(), options)), "restored");
+            return run(cluster, following, true, "restored", job -> job.restore(number(), options));
         }
     }
 }

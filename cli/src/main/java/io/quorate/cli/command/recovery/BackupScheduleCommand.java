@@ -32,8 +32,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = "  quorate backup schedule s3://bucket/backups --every 1h --keep 24")
 final class BackupScheduleCommand implements Callable<Integer> {
-    private static final Duration DEFAULT_EVERY = Duration.ofHours(1);
-    private static final int DEFAULT_KEEP = 24;
 
     @Parameters(
             index = "0",
@@ -128,8 +126,8 @@ final class BackupScheduleCommand implements Callable<Integer> {
             return Optional.ofNullable(place)
                     .map(named -> new BackupSchedule(
                             ArchiveOptions.forNodes(named),
-                            every == null ? DEFAULT_EVERY : every,
-                            keep == null ? DEFAULT_KEEP : keep));
+                            every == null ? BackupSchedule.DEFAULT_EVERY : every,
+                            keep == null ? BackupSchedule.DEFAULT_KEEP : keep));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
         }

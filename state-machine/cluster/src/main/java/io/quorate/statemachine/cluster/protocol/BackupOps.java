@@ -26,6 +26,12 @@ public final class BackupOps {
             read("restore.marks", Empty.class, Marks.class, Access.OPERATOR);
     public static final AdminOperation<Mark, Empty> MARK = change("restore.mark", Mark.class, Empty.class);
 
+    /** As {@link #MARK}, but a late call undoes no progress, and cannot take the mark of another restore's shard. Release 0.3 lacks it. */
+    public static final AdminOperation<Mark, Empty> ADVANCE = change("restore.advance", Mark.class, Empty.class);
+
+    /** Removes the mark's shard if that still awaits its state, and so cannot have taken a write. Release 0.3 lacks it. */
+    public static final AdminOperation<Mark, Empty> DISCARD = change("restore.discard", Mark.class, Empty.class);
+
     /** @param copy empty if the shard has no state yet */
     public record Begun(Optional<LogOps.Snapshot> copy) {}
 
@@ -47,6 +53,17 @@ public final class BackupOps {
     public record Mark(ShardId shard, UUID backup, UUID group, Stage stage, int files) {
         public Mark at(Stage reached) {
             return new Mark(shard, backup, group, reached, files);
+        }
+
+        /** Returns whether both are of one restore of one shard. */
+        public boolean isOfSameRestore(Mark other) {
+            return backup.equals(other.backup) && group.equals(other.group);
+        }
+
+        /** Returns whether the same restore has come further in another mark. */
+        public boolean isBefore(Mark other) {
+            return isOfSameRestore(other)
+                    && (files == other.files ? stage.compareTo(other.stage) < 0 : files < other.files);
         }
 
         public Mark withNextFile() {

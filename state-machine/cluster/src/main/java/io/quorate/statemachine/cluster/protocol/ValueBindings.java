@@ -40,6 +40,7 @@ import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
@@ -83,6 +84,7 @@ final class ValueBindings {
         bind(SkipRecord.class, JsonNode.class, SkipRecord::write, SkipRecord::read);
         bind(ReplicaRoster.class, JsonNode.class, RosterJson::write, RosterJson::read);
         bind(Route.class, JsonNode.class, RouteJson::write, RouteJson::read);
+        bind(Instant.class, String.class, Instant::toString, Instant::parse);
         bind(Duration.class, Long.class, Duration::toMillis, Duration::ofMillis);
         bind(LogHistory.class, Bytes.class, LogHistory::encode, LogHistory::decode);
         bind(ClusterFacts.class, Bytes.class, FactsCodec::encode, FactsCodec::decode);

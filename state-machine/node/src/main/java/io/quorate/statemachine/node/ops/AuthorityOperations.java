@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataFacts;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
@@ -23,6 +24,7 @@ public final class AuthorityOperations {
     /** The operations that may end a replica's right to serve. Their facts are published before they are answered. */
     private static final Set<String> FENCING = Set.of(
             ShardOps.REMOVE.name(),
+            BackupOps.DISCARD.name(),
             ShardOps.NOTE_MEMBERS.name(),
             MemberOps.CHANGE_ROSTER.name(),
             RecoveryProtocol.ADOPT.name());

@@ -65,6 +65,12 @@ public interface ModuleContext {
      */
     <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler);
 
+    /** Lets the node's other modules use an object, by its type. */
+    <T> void offer(Class<T> type, T value);
+
+    /** Returns what a running module of this node offers. */
+    <T> Optional<T> offered(Class<T> type);
+
     /** Adds the health monitor's view to the node's status. */
     void addToStatus(Supplier<NodeStatus.Monitor> view);
 

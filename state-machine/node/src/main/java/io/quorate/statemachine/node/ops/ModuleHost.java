@@ -12,8 +12,10 @@ import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.membership.MembershipService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -30,6 +32,7 @@ public final class ModuleHost {
     private final ThreadOwner nodeThreads;
     private final AdminConnector connector;
     private final List<Attached> modules = new ArrayList<>();
+    private final Map<Class<?>, Object> offers = new ConcurrentHashMap<>();
     private Optional<ShardHost> serving = Optional.empty();
     private boolean stopped;
 
@@ -183,6 +186,19 @@ public final class ModuleHost {
         @Override
         public <Q, R> void serve(AdminOperation<Q, R> operation, Function<Q, R> handler) {
             add(() -> operations.serve(operation, handler));
+        }
+
+        @Override
+        public <T> void offer(Class<T> type, T value) {
+            add(() -> {
+                offers.put(type, value);
+                return () -> offers.remove(type, value);
+            });
+        }
+
+        @Override
+        public <T> Optional<T> offered(Class<T> type) {
+            return Optional.ofNullable(offers.get(type)).map(type::cast);
         }
 
         @Override

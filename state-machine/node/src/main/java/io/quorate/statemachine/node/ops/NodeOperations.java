@@ -239,6 +239,8 @@ public final class NodeOperations implements AdminHandler {
         serve(BackupOps.READ, request -> snapshots.read(request).bytes().orElse(Bytes.EMPTY));
         serve(BackupOps.MARKS, request -> RestoreMarks.list(metadata()));
         serve(BackupOps.MARK, mark -> RestoreMarks.put(metadata(), mark));
+        serve(BackupOps.ADVANCE, mark -> RestoreMarks.advance(metadata(), mark));
+        serve(BackupOps.DISCARD, mark -> RestoreMarks.discard(metadata(), mark));
     }
 
     /** Serves an operation, and returns what withdraws it. */

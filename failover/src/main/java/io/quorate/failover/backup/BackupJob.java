@@ -1,0 +1,174 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.procedure.CallerRun;
+import io.quorate.failover.procedure.IntentRules;
+import io.quorate.failover.procedure.OperationClient;
+import io.quorate.failover.procedure.OperationStatus;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.ProcedureKind;
+import io.quorate.failover.procedure.Submission;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * A backup or a restore at a place that the caller has opened with its own files, credentials and key. The cluster may run it only if its
+ * nodes prove that they see the same storage and have the same key: they read the caller's marker, or the same manifest. Blocking.
+ * API: internal.
+ */
+public final class BackupJob {
+    private static final Set<String> OBSTACLES = Set.of("REFUSED", "UNSUPPORTED", PlaceOps.UNKNOWN_BACKUP);
+    private static final int MAX_WAITS = 20;
+
+    /** Submits an operation and follows it. */
+    public interface Submitter {
+        /**
+         * Returns nothing if it does not wait for the end.
+         *
+         * @param inThisProcess runs the operation where the cluster cannot
+         */
+        Optional<BackupResult> submit(
+                String kind,
+                Record arguments,
+                Function<Result, BackupResult> ended,
+                Supplier<BackupResult> inThisProcess);
+    }
+
+    private final ClusterAdmin admin;
+    private final ClusterPlaces cluster;
+    private final Backups backups;
+    private final String place;
+    private final boolean detached;
+    private final Submitter submitter;
+    private final BackupReport report;
+
+    /**
+     * @param place what {@code backups} has opened: an absolute directory, or a place in S3
+     * @param detached whether the caller does not wait, so that only the cluster can run the operation
+     */
+    public BackupJob(ClusterAdmin admin, Backups backups, String place, boolean detached, Submitter submitter) {
+        this.admin = admin;
+        this.cluster = new ClusterPlaces(admin);
+        this.backups = backups;
+        this.place = place;
+        this.detached = detached;
+        this.submitter = submitter;
+        this.report = backups.report();
+    }
+
+    /** Waits for another backup to the same place, unless it is detached. */
+    public Optional<BackupResult> create() {
+        for (int waits = 0; ; waits++) {
+            BackupKind.Arguments arguments = new BackupKind.Arguments(place, UUID.randomUUID());
+            try {
+                return create(arguments);
+            } catch (AdminException e) {
+                if (detached
+                        || !e.error().equals(IntentRules.CONFLICTING)
+                        || waits == MAX_WAITS
+                        || !awaitOther(arguments)) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private boolean awaitOther(BackupKind.Arguments arguments) {
+        return cluster.runningBeside(arguments)
+                .map(other -> {
+                    report.progress("waiting for operation " + other.id() + ", which writes to the same place");
+                    OperationStatus last = new OperationClient(admin).awaitEnd(other, line -> {});
+                    return last.hasEnded() || last.caller().isPresent();
+                })
+                .orElse(true);
+    }
+
+    private Optional<BackupResult> create(BackupKind.Arguments arguments) {
+        Supplier<BackupResult> own =
+                () -> runHere(BackupKind.NAME, arguments, "written", () -> backups.create(admin, report));
+        if (!passes(() -> cluster.checkAllowed(place))) {
+            return Optional.of(own.get());
+        }
+        BackupPlace opened = backups.place(report);
+        try {
+            opened.mark(
+                    BackupPlace.Purpose.OPERATION,
+                    arguments.id(),
+                    admin.cluster().orElseThrow());
+        } catch (IOException e) {
+            throw new BackupException(BackupException.Reason.FAILED, BackupCreation.failed(e), e);
+        }
+
+        Runnable unmark = () -> opened.unmark(arguments.id());
+        Supplier<BackupResult> unmarked = () -> {
+            unmark.run();
+            return own.get();
+        };
+        try {
+
+            return passes(() -> cluster.checkShared(arguments))
+                    ? submitter.submit(BackupKind.NAME, arguments, this::resultOf, unmarked)
+                    : Optional.of(unmarked.get());
+        } catch (AdminException e) {
+            cluster.unmarkAfter(e, arguments, unmark);
+            throw e;
+        }
+    }
+
+    public Optional<BackupResult> restore(Optional<Integer> number, RestoreOptions options) {
+        StoredBackup backup = backups.open(number, report);
+        RestoreKind.Arguments arguments =
+                RestoreKind.Arguments.of(place, PlaceOps.Found.of(backup, options.shards()), options);
+        Supplier<BackupResult> own = () ->
+                runHere(RestoreKind.NAME, arguments, "restored", () -> Backups.restore(admin, backup, options, report));
+        boolean shared = passes(() -> {
+            cluster.checkAllowed(place);
+            cluster.checkShared(arguments);
+        });
+        return shared ? submitter.submit(RestoreKind.NAME, arguments, this::resultOf, own) : Optional.of(own.get());
+    }
+
+    /** Returns false if the check leaves the operation to this process. */
+    private boolean passes(Runnable check) {
+        try {
+            check.run();
+            return true;
+        } catch (AdminException e) {
+            if (!OBSTACLES.contains(e.error())) {
+                throw e;
+            }
+            if (detached) {
+                throw new AdminException(
+                        ProcedureKind.NEEDS_CALLER,
+                        e.getMessage() + "; without --detach, the command does the work itself",
+                        e);
+            }
+            return false;
+        }
+    }
+
+    private BackupResult runHere(String kind, Record arguments, String outcome, Supplier<BackupResult> work) {
+        return CallerRun.run(
+                admin,
+                Submission.of(kind, arguments, false, Duration.ZERO, false),
+                line -> {},
+                record -> {
+                    report.recordedBy(record);
+                    return work.get();
+                },
+                result -> BackupSteps.resultOf(result, outcome));
+    }
+
+    /** Adds the cluster's warnings to the caller's own. */
+    private BackupResult resultOf(Result result) {
+        BackupResult stored = result.reportAs(BackupResult.class);
+        stored.warnings().forEach(report::warn);
+        return new BackupResult(stored.backup(), report.warnings(), stored.partial());
+    }
+}

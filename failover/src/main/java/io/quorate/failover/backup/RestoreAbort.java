@@ -1,0 +1,118 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.procedure.NextStep;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.statemachine.cluster.metadata.ShardInfo;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * Ends a restore, and removes those of its shards that cannot have taken a write.
+ *
+ * <p>A shard that awaits its state is removed by a compare-and-set. While one shard is missing, no runner gets as far as a promotion, so
+ * the standbys that hold only the backup's state can be removed as well. All other shards stay.
+ */
+final class RestoreAbort {
+    private final ClusterCalls calls;
+    private final UUID backup;
+    private final List<ShardId> chosen;
+
+    /** The shards of a restore, as the metadata has them now. */
+    record Survey(List<ShardId> chosen, Map<ShardId, Mark> marks, Map<ShardId, ShardRecord> records) {
+        /** Leaves out the marks of other backups, and the shards that this restore has not created. */
+        static Survey of(UUID backup, List<ShardId> chosen, List<Mark> allMarks, List<ShardRecord> allRecords) {
+            Map<ShardId, Mark> marks = allMarks.stream()
+                    .filter(mark -> mark.backup().equals(backup) && chosen.contains(mark.shard()))
+                    .collect(Collectors.toMap(Mark::shard, mark -> mark));
+            Map<ShardId, ShardRecord> records = new HashMap<>();
+            for (ShardRecord record : allRecords) {
+                Mark mark = marks.get(record.descriptor().shard());
+                if (mark != null
+                        && mark.group().equals(record.descriptor().chunkGroupId())
+                        && record.state() != ShardInfo.State.REMOVING) {
+                    records.put(mark.shard(), record);
+                }
+            }
+            return new Survey(chosen, marks, records);
+        }
+
+        private boolean isPlanned(ShardId shard) {
+            return !marks.containsKey(shard) || marks.get(shard).stage() == Stage.PLANNED;
+        }
+
+        List<ShardId> created() {
+            return chosen.stream().filter(records::containsKey).toList();
+        }
+
+        Optional<Mark> unloaded() {
+            return created().stream()
+                    .filter(shard -> records.get(shard).awaitsState())
+                    .findFirst()
+                    .map(marks::get);
+        }
+
+        /** Returns the ordered shards that are loaded, and that no runner can promote any more. */
+        List<ShardRecord> stranded() {
+            boolean fenced = chosen.stream().anyMatch(shard -> isPlanned(shard) && !records.containsKey(shard));
+            return created().stream()
+                    .filter(shard -> fenced && isPlanned(shard))
+                    .map(records::get)
+                    .filter(record -> record.firstState().isPresent()
+                            && !record.descriptor().consensus().isMultiMaster())
+                    .toList();
+        }
+    }
+
+    RestoreAbort(ClusterCalls calls, UUID backup, List<ShardId> chosen) {
+        this.calls = calls;
+        this.backup = backup;
+        this.chosen = chosen;
+    }
+
+    NextStep<Result> next() {
+        Survey survey = Survey.of(
+                backup,
+                chosen,
+                calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks(),
+                calls.shards(calls.deadline()));
+        Optional<Mark> unloaded = survey.unloaded();
+        if (unloaded.isPresent()) {
+            return new NextStep.Act<>(
+                    "removing shard " + unloaded.get().shard(),
+                    () -> calls.onMetadata(BackupOps.DISCARD, unloaded.get()));
+        }
+        for (ShardRecord record : survey.stranded()) {
+            if (isUntouched(record)) {
+                ShardDescriptor shard = record.descriptor();
+                ShardOps.Name name = new ShardOps.Name(shard.shard().value(), Optional.of(shard.groupId()));
+                return new NextStep.Act<>(
+                        "removing shard " + shard.shard(), () -> calls.onMetadata(ShardOps.REMOVE, name));
+            }
+        }
+        return new NextStep.Undone<>(
+                survey.created().isEmpty()
+                        ? "no shard of the restore is left"
+                        : "the restore has stopped, and keeps the shards " + survey.created()
+                                + ", which may have taken writes; repeat it to finish them, or remove them");
+    }
+
+    /** An operator may have promoted the shard. The fingerprint of its first state begins with that state's LSN. */
+    private boolean isUntouched(ShardRecord record) {
+        ReplicaStatus leader = calls.awaitReadyLeader(record.descriptor().shard(), calls.deadline());
+        return leader.isStandby() && record.firstState().orElseThrow().startsWith(leader.appliedLsn() + "/");
+    }
+}

@@ -1,0 +1,111 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.Procedure;
+import io.quorate.failover.procedure.ProcedureKind;
+import io.quorate.failover.procedure.Submission;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/** Runs a {@link RestoreProcedure}. API: internal. */
+public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
+    public static final String NAME = "restore";
+
+    /**
+     * What to restore. The backup is chosen once, so that a successor does not take a newer one.
+     *
+     * @param backup the id of its manifest, by which each runner knows that it reads what the caller has named
+     * @param shards all that are restored
+     * @param whole whether they are all of the backup, and come with the cluster's routes, zones and failover policy
+     */
+    public record Arguments(
+            String place,
+            int number,
+            UUID backup,
+            List<ShardId> shards,
+            boolean whole,
+            boolean files,
+            boolean independent) {
+        public Arguments {
+            shards = List.copyOf(shards);
+        }
+
+        static Arguments of(String place, PlaceOps.Found found, RestoreOptions options) {
+            return new Arguments(
+                    place,
+                    found.number(),
+                    found.id(),
+                    found.shards(),
+                    options.shards().isEmpty(),
+                    options.files(),
+                    options.independent());
+        }
+
+        private Arguments at(String other) {
+            return new Arguments(other, number, backup, shards, whole, files, independent);
+        }
+
+        private StoredBackup open(BackupPlace opened) throws IOException {
+            StoredBackup found = opened.open(Optional.of(number));
+            if (!found.manifest().id().equals(backup)) {
+                throw new IOException("its backup " + number + " is not the one that the restore was started with");
+            }
+            return found;
+        }
+    }
+
+    @Override
+    public String name() {
+        return NAME;
+    }
+
+    @Override
+    public Class<Arguments> arguments() {
+        return Arguments.class;
+    }
+
+    @Override
+    public String subject(Arguments arguments) {
+        return (arguments.whole()
+                        ? ""
+                        : arguments.shards().stream().map(ShardId::value).collect(Collectors.joining(", ")) + " from ")
+                + "backup " + arguments.number();
+    }
+
+    @Override
+    public List<String> locks(Arguments arguments) {
+        return arguments.shards().stream().map(shard -> "shard " + shard).toList();
+    }
+
+    /** The backup may have been moved. */
+    @Override
+    public boolean isRepetition(Arguments running, Arguments wanted) {
+        return running.at(wanted.place()).equals(wanted);
+    }
+
+    @Override
+    public void checkRunnable(Arguments arguments, Connections connections) {
+        NodePlaces.checkRunnable(connections, arguments.place(), arguments::open);
+    }
+
+    @Override
+    public Procedure<Result> open(Arguments arguments, Submission request, Connections connections) {
+        return new RestoreProcedure(
+                () -> restore(arguments, connections),
+                new RestoreAbort(NodeModules.calls(connections.here()), arguments.backup(), arguments.shards()));
+    }
+
+    private static BackupRestore restore(Arguments arguments, Connections connections) {
+        BackupReport report = PlaceService.silent().recordedBy(connections::progress);
+        report.keepIn(connections.memo());
+        StoredBackup backup = NodePlaces.of(connections).use(arguments.place(), report, arguments::open);
+        RestoreOptions options = new RestoreOptions(
+                arguments.whole() ? List.of() : arguments.shards(), arguments.files(), true, arguments.independent());
+        return new BackupRestore(connections.here(), backup, options, report);
+    }
+}

@@ -1,0 +1,69 @@
+package io.quorate.failover.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.Test;
+
+/** Pins what backups and restores keep in the metadata. Add texts, but change none. */
+class StoredFormsTest {
+    private static final UUID ID = new UUID(1, 2);
+    private static final ShardId ORDERS = new ShardId("orders");
+
+    private static void assertStoredAs(Record value, String text) throws IOException {
+        String json = text.replace("\n", "");
+        assertThat(AdminJson.write(value).toString()).isEqualTo(json);
+        assertThat(AdminJson.read(new ObjectMapper().readTree(json), value.getClass()))
+                .isEqualTo(value);
+    }
+
+    @Test
+    void theScheduleStays() throws IOException {
+        assertStoredAs(
+                new StoredSchedule(ID, "/b", 1000, 24, 5, new StoredSchedule.History(3, 7, 9, 1, List.of("full"))),
+                """
+                {"id":"00000000-0000-0001-0000-000000000002","place":"/b","everyMillis":1000,"keep":24,"sinceMillis":5,
+                "history":{"number":3,"completeMillis":7,"attemptMillis":9,"failures":1,"problems":["full"]}}""");
+    }
+
+    @Test
+    void theArgumentsAndMemosStay() throws IOException {
+        assertStoredAs(new BackupKind.Arguments("/b", ID), """
+                {"place":"/b","id":"00000000-0000-0001-0000-000000000002"}""");
+        assertStoredAs(new BackupProcedure.Claim(ID, 3), """
+                {"backup":"00000000-0000-0001-0000-000000000002","number":3}""");
+        assertStoredAs(new RestoreKind.Arguments("s3://b/p", 3, ID, List.of(ORDERS), true, true, false), """
+                {"place":"s3://b/p","number":3,"backup":"00000000-0000-0001-0000-000000000002","shards":["orders"],
+                "whole":true,"files":true,"independent":false}""");
+        assertStoredAs(new BackupReport.Notes(List.of("a", "b"), List.of("b")), """
+                {"warnings":["a","b"],"gaps":["b"]}""");
+    }
+
+    @Test
+    void theReportStays() throws IOException {
+        BackupInfo.Shard shard = new BackupInfo.Shard(ORDERS, "raft", 380, 1, Optional.of("/b/state"));
+        BackupInfo backup =
+                new BackupInfo(3, new ClusterId(ID), Instant.ofEpochMilli(7), false, List.of(shard), List.of("a"));
+        assertStoredAs(new BackupResult(backup, List.of("a"), true), """
+                {"backup":{"number":3,"cluster":"00000000-0000-0001-0000-000000000002","started":"1970-01-01T00:00:00.007Z",
+                "scheduled":false,"shards":[{"shard":"orders","consensus":"raft","bytes":380,"files":1,"archive":"/b/state"}],
+                "gaps":["a"]},"warnings":["a"],"partial":true}""");
+    }
+
+    @Test
+    void theMarkOfARestoreIsThatOfRelease03() throws IOException {
+        assertStoredAs(new Mark(ORDERS, ID, new UUID(3, 4), Stage.CONFIGURED, 2), """
+                {"shard":"orders","backup":"00000000-0000-0001-0000-000000000002",
+                "group":"00000000-0000-0003-0000-000000000004","stage":"CONFIGURED","files":2}""");
+    }
+}
