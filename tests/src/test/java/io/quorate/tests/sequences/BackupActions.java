@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,9 +24,14 @@ final class BackupActions {
                     "backup",
                     Feature.BACKUP,
                     8,
-                    world -> Choices.when(
-                            world.main.isWhole() && atMain(world).findAny().isPresent(), Stream.of("")),
-                    (world, step) -> backUp(world)),
+                    BackupActions::whenWhole,
+                    (world, step) -> backUp(world, "backup", BackupActions::create)),
+            new Action(
+                    "schedule-backups",
+                    Feature.BACKUP,
+                    4,
+                    BackupActions::whenWhole,
+                    (world, step) -> backUp(world, NodeMain.SCHEDULED + "/backup", BackupActions::schedule)),
             new Action(
                     "restore-backup",
                     Feature.BACKUP,
@@ -49,17 +55,37 @@ final class BackupActions {
         return world.shards().filter(shard -> shard.primary == world.main && world.main.has(shard.name));
     }
 
-    private static void backUp(World world) {
-        Path place = world.newPath("backup");
+    private static Stream<String> whenWhole(World world) {
+        return Choices.when(world.main.isWhole() && atMain(world).findAny().isPresent(), Stream.of(""));
+    }
+
+    /** @param run returns whether the place has a complete backup afterwards */
+    private static void backUp(World world, String name, BiPredicate<World, Path> run) {
+        Path place = world.newPath(name);
         Map<Shard, Set<String>> before =
                 atMain(world).collect(Collectors.toMap(shard -> shard, shard -> LossChecks.readable(world, shard)));
-        Reply reply = world.run(world.main, "backup create %s", place);
-        if (reply.code() == Reply.KILLED) {
-            reply = world.run(world.main, "backup create %s", place);
-        }
-        if (reply.ok()) {
+        if (run.test(world, place)) {
             before.forEach((shard, keys) -> shard.backup = Optional.of(new Backup(place, keys)));
         }
+    }
+
+    private static boolean create(World world, Path place) {
+        Reply reply = world.run(world.main, "backup create %s", place);
+        return (reply.code() == Reply.KILLED ? world.run(world.main, "backup create %s", place) : reply).ok();
+    }
+
+    /** The first run begins at once, and the next after the sequence has ended. The operator removes a schedule whose run fails. */
+    private static boolean schedule(World world, Path place) {
+        boolean complete = world.run(world.main, "backup schedule %s --every 24h --keep 2", place)
+                        .ok()
+                && Waiting.until(Waiting.LIMIT, () -> world.run(world.main, "backup schedule --json")
+                        .json()
+                        .at("/schedule/lastComplete")
+                        .isTextual());
+        if (!complete) {
+            world.run(world.main, "backup schedule --remove");
+        }
+        return complete;
     }
 
     /** The shard's standby may be promoted while the shard is gone, as its arbiter would do. */

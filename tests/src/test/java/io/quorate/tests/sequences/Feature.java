@@ -30,16 +30,17 @@ enum Feature {
     ADDRESSES(7, "/ move-node"),
     /** Rare, because it starts a JVM. */
     FREEZING(4, "/ freeze start-all?"),
-    SPLIT(20, "/ split", "/ split trim?"),
+    SPLIT(20, "/ split", "/ split trim?", "/ abort-split split?"),
     TIMERS(20, "ttl /"),
     STANDBY(
             30,
             "standby / promote? rejoin?",
             "standby / switchover?",
+            "standby / abort-switchover? switchover?",
             "standby / lose-primary? replace? start-all? rejoin?"),
     ARBITER(60, "standby? arbiter /", "standby? arbiter / promote? rejoin?", "standby? arbiter / switchover?"),
     ARCHIVE(25, "archive / restore?"),
-    BACKUP(25, "backup / restore-backup?", "backup / drill? restore-backup?"),
+    BACKUP(25, "backup / restore-backup?", "backup / drill? restore-backup?", "schedule-backups / restore-backup?"),
     STRIPES(20, "put-file /", "put-file / rot-chunk?"),
     SLOTS(15, "slot /"),
     /** Its setup is the first step, which forms the cluster. */

@@ -14,7 +14,18 @@ import java.util.regex.Pattern;
 /** The commands that hand a shard's writes over. Neither may lose a write. */
 final class HandOverActions {
     static final List<Action> ALL = List.of(
-            StandbyActions.onShard("split", Feature.SPLIT, 10, HandOverActions::isSplittable, HandOverActions::split),
+            StandbyActions.onShard(
+                    "split",
+                    Feature.SPLIT,
+                    10,
+                    HandOverActions::isSplittable,
+                    (world, shard) -> split(world, shard, HandOverActions::finish)),
+            StandbyActions.onShard(
+                    "abort-split",
+                    Feature.SPLIT,
+                    4,
+                    HandOverActions::isSplittable,
+                    (world, shard) -> split(world, shard, HandOverActions::detachAndAbort)),
             StandbyActions.onShard(
                     "trim",
                     Feature.SPLIT,
@@ -26,12 +37,49 @@ final class HandOverActions {
                     "switchover",
                     Feature.STANDBY,
                     6,
-                    (world, shard) -> StandbyActions.isShipping(world, shard) && shard.primary.serves(Site.META),
-                    HandOverActions::switchOver));
+                    HandOverActions::canSwitchOver,
+                    (world, shard) -> switchOver(world, shard, HandOverActions::finish)),
+            StandbyActions.onShard(
+                    "abort-switchover",
+                    Feature.STANDBY,
+                    3,
+                    HandOverActions::canSwitchOver,
+                    (world, shard) -> switchOver(world, shard, HandOverActions::detachAndAbort)));
 
     private static final Pattern OPERATION = Pattern.compile("(split|switchover)-[0-9a-f]{12}");
 
+    /** Runs a command, and returns whether it has handed the writes over. */
+    private interface Run {
+        boolean handsOver(World world, Site site, String command);
+    }
+
     private HandOverActions() {}
+
+    private static boolean canSwitchOver(World world, Shard shard) {
+        return StandbyActions.isShipping(world, shard) && shard.primary.serves(Site.META);
+    }
+
+    /** The operation goes on if the abort comes too late. One that fails, or does not end, is left to {@link #finish}. */
+    private static boolean detachAndAbort(World world, Site site, String command) {
+        Reply started = world.run(site, "%s --yes --detach", command);
+        Matcher operation = OPERATION.matcher(started.text());
+        if (!started.ok() || !operation.find()) {
+            return started.mayHaveChanged() && finish(world, site, command);
+        }
+        String id = operation.group();
+        world.writers.round();
+        world.run(site, "operations abort %s", id);
+        Waiting.until(Waiting.LIMIT, () -> Set.of("done", "aborted", "failed").contains(stateOf(world, site, id)));
+        String state = stateOf(world, site, id);
+        return state.equals("done") || !state.equals("aborted") && finish(world, site, command);
+    }
+
+    private static String stateOf(World world, Site site, String operation) {
+        return world.run(site, "operations show %s --json", operation)
+                .json()
+                .path("state")
+                .asText();
+    }
 
     private static boolean isSplittable(World world, Shard shard) {
         return World.SHARD_NAMES.contains(shard.name)
@@ -68,18 +116,13 @@ final class HandOverActions {
     /** An abort finds nothing to undo if the cluster has finished the operation since its command gave up. */
     private static boolean hasFinishedByItself(World world, Site site, Reply unfinished) {
         Matcher operation = OPERATION.matcher(unfinished.text());
-        return operation.find()
-                && world.run(site, "operations show %s --json", operation.group())
-                        .json()
-                        .path("state")
-                        .asText()
-                        .equals("done");
+        return operation.find() && stateOf(world, site, operation.group()).equals("done");
     }
 
-    private static void switchOver(World world, Shard shard) {
+    private static void switchOver(World world, Shard shard, Run run) {
         Site successor = world.secondary(shard);
         world.ledger.unfence(shard.name);
-        boolean finished = finish(
+        boolean finished = run.handsOver(
                 world,
                 shard.primary,
                 "standby switchover " + shard + " " + successor.seeds()
@@ -94,13 +137,13 @@ final class HandOverActions {
         }
     }
 
-    private static void split(World world, Shard shard) {
+    private static void split(World world, Shard shard, Run run) {
         Path route = Disk.call(() -> Files.writeString(
                 world.newPath("route"), "routes: {to-%1$s: {ranges: [{shard: %1$s}]}}".formatted(shard)));
         world.run(world.main, "topology apply %s --yes", route);
         Optional<Path> archives = shard.archive.map(old -> world.newPath("archives"));
         List<String> halves = List.of(shard + "a", shard + "b");
-        if (!finish(
+        if (!run.handsOver(
                 world,
                 world.main,
                 "shards split " + shard + " --at " + WriteLedger.BOUNDARY + " --into " + String.join(",", halves)

@@ -1,5 +1,6 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.failover.backup.BackupSettings;
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
@@ -18,6 +19,9 @@ import java.util.Optional;
 /** Starts a node with small buffers, in the test's JVM or as a process of its own. */
 public final class NodeMain {
     static final String STARTED = "the node has started";
+
+    /** The directory, beside the data directories, below which a schedule may write. */
+    static final String SCHEDULED = "scheduled";
 
     /** Polls are most of what an idle node does, so they are rare here. */
     private static final HealthSettings HEALTH = new HealthSettings(
@@ -51,6 +55,7 @@ public final class NodeMain {
         });
         return QuorateServer.builder(node)
                 .failover(HEALTH)
+                .backups(BackupSettings.directories(List.of(directory.resolveSibling(SCHEDULED))))
                 .drainTimeout(Duration.ofMillis(1))
                 .start();
     }

@@ -174,6 +174,13 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void abortedOperationsAndAScheduledBackupLoseNoWrite() {
+        check(
+                "aborts-and-schedule",
+                "init 1 1; create s raft a1; create t paxos a1; schedule-backups; restore-backup s; standby s; abort-switchover s; abort-split t");
+    }
+
+    @Test
     void aKilledRepairLosesNoVoterUnnoticed() {
         check("killed-repair", "init 3 3; create s raft a1,a2; kill-commands 8; wipe a3; repair");
     }
