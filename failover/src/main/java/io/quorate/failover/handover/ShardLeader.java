@@ -156,11 +156,23 @@ final class ShardLeader {
                 slot.awaited().orElse(false));
     }
 
-    Work demote() {
-        return change(this::demoteDespiteInterrupts);
+    /** Takes a state that was read before the plan was last confirmed. An abort marks the plan first, and then cancels that ticket. */
+    Work demote(LogState seen) {
+        return change(() -> seen.ticket()
+                .ifPresentOrElse(
+                        ticket -> call(HandOverOps.DEMOTE, new HandOverOps.Demotion(id, ticket, false)),
+                        this::demoteDespiteInterrupts));
     }
 
-    /** An abort interrupts the runner. If that ended this call, the demotion could arrive after the abort had found nothing to undo. */
+    /** Makes a demotion that is still under way fail. A standby needs none of this, because its promotion does the same. */
+    Work cancelDemotion(LogState seen) {
+        return seen.ticket()
+                .filter(any -> !seen.standby())
+                .map(ticket -> change(() -> call(HandOverOps.DEMOTE, new HandOverOps.Demotion(id, ticket, true))))
+                .orElse(NOTHING);
+    }
+
+    /** An abort interrupts the runner. If that ended a demotion without a ticket, it could take effect after the abort. */
     private void demoteDespiteInterrupts() {
         boolean interrupted = false;
         try {

@@ -104,6 +104,11 @@ public final class ShardSplit {
         return new Script(() -> forward(request), new SplitAbort(cluster, source.id)::work);
     }
 
+    /** Returns whether the split has made its last change. */
+    public boolean isComplete() {
+        return plan.read().filter(stored -> stored.isSplit() && stored.isDone()).isPresent();
+    }
+
     private Work forward(Request request) {
         plan.load();
         return attempt(
@@ -267,9 +272,9 @@ public final class ShardSplit {
             AtomicReference<LogState> last = new AtomicReference<>();
             return all(
                     attempt(
-                            seal(began + maxPause.toNanos(), last::set),
+                            seal(before, began + maxPause.toNanos(), last::set),
                             AdminException.class,
-                            e -> source.undo(e, read(this::resume))),
+                            e -> source.undo(e, all(source.cancelDemotion(before), read(this::resume)))),
                     read(() -> handOver(leader, last.get(), false, pausedAt)));
         }));
     }
@@ -297,7 +302,9 @@ public final class ShardSplit {
     }
 
     private Work create(ShardLeader half, ReplicaStatus leader) {
-        return read(() -> half.exists() ? NOTHING : change(() -> cluster.create(creation(half.id, leader))));
+        return read(() -> half.exists()
+                ? NOTHING
+                : change(() -> cluster.create(creation(half.id, leader).asHalfOf(plan.get()))));
     }
 
     private Work copy(ReplicaStatus leader) {
@@ -374,8 +381,8 @@ public final class ShardSplit {
     }
 
     /** Demotes and seals the shard, and passes its last state on. */
-    private Work seal(long deadline, Consumer<LogState> sealed) {
-        return all(say("stopping writes to shard " + source.id, source.demote()), read(() -> {
+    private Work seal(LogState before, long deadline, Consumer<LogState> sealed) {
+        return all(say("stopping writes to shard " + source.id, source.demote(before)), read(() -> {
             LogState last = source.checkedState();
             if (!last.standby()) {
                 throw source.refusal("was promoted again by another command");

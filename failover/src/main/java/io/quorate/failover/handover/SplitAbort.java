@@ -61,6 +61,7 @@ final class SplitAbort {
             return all(
                     change(plan::beginAbort),
                     say("undoing the split"),
+                    ifUnsealed(source::cancelDemotion),
                     ifUnsealed(this::resume),
                     read(() -> each(
                             source.slots().stream()
@@ -75,7 +76,7 @@ final class SplitAbort {
                             () -> halves.stream().noneMatch(ShardLeader::exists),
                             gone -> gone,
                             gone -> NOTHING),
-                    // The split that this aborts may have demoted the shard meanwhile.
+                    // Below feature level 10, the split that this aborts may have demoted the shard meanwhile.
                     ifUnsealed(last -> {
                         boolean stays = mayHaveSuccessor(source, last);
                         return all(

@@ -107,6 +107,12 @@ public final class StandbySwitchover {
         return procedure(request);
     }
 
+    /** Returns whether the switchover has made its last change. A primary may still have the finished plan of an earlier one. */
+    public boolean isComplete() {
+        return plan.read().filter(HandOverPlan::isDone).isPresent()
+                && primary.state().standby();
+    }
+
     private UUID newPlanId() {
         UUID random = here.newId();
         return new UUID(mark.orElse(random.getMostSignificantBits()), random.getLeastSignificantBits());
@@ -158,7 +164,7 @@ public final class StandbySwitchover {
                     primary.id, List.of(standby.id), before.standby() ? Optional.empty() : pauseMillis, notes));
         });
         if (!plan.get().isDone()) {
-            return all(swapRoles(standby, maxPause, !before.standby()), protect(standby), report);
+            return all(swapRoles(standby, maxPause, before), protect(standby), report);
         }
         if (standby.state().standby() || !ShardLeader.continues(standby.state(), before)) {
             throw isStandby();
@@ -202,21 +208,22 @@ public final class StandbySwitchover {
                 .toList();
     }
 
-    private Work swapRoles(ShardLeader standby, Duration maxPause, boolean mayUndo) {
+    private Work swapRoles(ShardLeader standby, Duration maxPause, LogState before) {
         LogState state = standby.state();
         if (!state.standby()) {
-            if (!ShardLeader.continues(state, primary.state())) {
+            LogState last = primary.state();
+            if (!ShardLeader.continues(state, last)) {
                 throw primary.refusal(
                         "has entries that its promoted standby lacks; run 'quorate standby rejoin', and this command with --abort");
             }
             pauseMillis = Optional.of(0L);
-            return all(primary.demote(), standby.ensure(inherited()));
+            return all(primary.demote(last), standby.ensure(inherited()));
         }
         // Writes stop only if the plan is still this one, and the metadata can be written.
         return all(
                 change(plan::confirm),
                 timed(began -> all(
-                        plan.isAt(Stage.PREPARING) ? commit(standby, began + maxPause.toNanos(), mayUndo) : NOTHING,
+                        plan.isAt(Stage.PREPARING) ? commit(standby, began + maxPause.toNanos(), before) : NOTHING,
                         plan.get().arbiter().isPresent() || state.guarded() ? releaseArbiter(standby) : NOTHING,
                         read(this::noteEndedSlots),
                         read(() -> say(
@@ -228,11 +235,11 @@ public final class StandbySwitchover {
                         }))));
     }
 
-    private Work commit(ShardLeader standby, long deadline, boolean mayUndo) {
+    private Work commit(ShardLeader standby, long deadline, LogState before) {
         return attempt(
-                all(stopWrites(standby, deadline), change(() -> plan.advance(Stage.COMMITTED))),
+                all(stopWrites(standby, deadline, before), change(() -> plan.advance(Stage.COMMITTED))),
                 AdminException.class,
-                e -> mayUndo || e.error().equals("CHANGED") ? primary.undo(e, undoDemotion()) : fail(e));
+                e -> !before.standby() || e.error().equals("CHANGED") ? primary.undo(e, undoDemotion()) : fail(e));
     }
 
     /** A demoted primary needs no fencing, so the standby does not have to wait for the end of a lease. */
@@ -281,8 +288,8 @@ public final class StandbySwitchover {
         return state;
     }
 
-    private Work stopWrites(ShardLeader standby, long deadline) {
-        return all(say("stopping writes to shard " + primary.id, primary.demote()), read(() -> {
+    private Work stopWrites(ShardLeader standby, long deadline, LogState before) {
+        return all(say("stopping writes to shard " + primary.id, primary.demote(before)), read(() -> {
             LogState last = demotedState();
             return all(
                     say("sending the entries up to " + last.lsn()),
@@ -357,11 +364,30 @@ public final class StandbySwitchover {
         if (state.replaced()) {
             throw primary.refusal("was replaced by a standby");
         }
+        return all(change(plan::beginAbort), say("undoing the switchover"), primary.resume(state), endAbort());
+    }
+
+    /** Deletes a plan that is marked as aborted, once no demotion of it can take effect any more. */
+    private Work endAbort() {
         return all(
-                change(plan::beginAbort),
-                say("undoing the switchover"),
-                primary.resume(state),
+                read(() -> confirmAfter(primary.state(), primary::cancelDemotion)),
+                read(() -> {
+                    LogState state = primary.state();
+                    if (state.standby() && !isPaused(state)) {
+                        throw primary.refusal("was replaced by a standby");
+                    }
+                    return state.standby() ? confirmAfter(state, primary::resume) : NOTHING;
+                }),
                 change(() -> plan.set(Optional.empty())));
+    }
+
+    /** The state must not be that of a later switchover. */
+    private Work confirmAfter(LogState state, Function<LogState, Work> then) {
+        return all(change(plan::confirm), then.apply(state));
+    }
+
+    private boolean isPaused(LogState state) {
+        return state.standby() && !state.replaced() && !primary.slots().isEmpty() && isStandbyWaiting();
     }
 
     private Work backward() {
@@ -374,17 +400,14 @@ public final class StandbySwitchover {
         if (plan.unfinished().isEmpty()) {
             return outcome.apply("shard " + primary.id + " has no unfinished switchover");
         }
-        boolean paused = primary.exists()
-                && primary.state().standby()
-                && !primary.state().replaced()
-                && !primary.slots().isEmpty()
-                && isStandbyWaiting();
-        if (!paused) {
+        Optional<LogState> state = primary.exists() ? Optional.of(primary.state()) : Optional.empty();
+        if (state.filter(this::isPaused).isEmpty()) {
+            boolean mayBeDemoted = state.filter(it -> !it.standby()).isPresent() && !plan.isAt(Stage.COMMITTED);
             String arbiter = plan.isAt(Stage.COMMITTED) && plan.get().arbiter().isPresent()
                     ? "; the primary may have no arbiter now, so run 'quorate standby arbiter set' there"
                     : "";
             return all(
-                    change(() -> plan.set(Optional.empty())),
+                    mayBeDemoted ? all(change(plan::beginAbort), endAbort()) : change(() -> plan.set(Optional.empty())),
                     outcome.apply("the switchover of shard " + primary.id
                             + " is abandoned, and both sides keep their present roles" + arbiter));
         }

@@ -28,6 +28,9 @@ public final class ProcedureRunner implements AutoCloseable {
     /** How often a step is tried again before the caller hears of a delay, unless its timeout passes first. */
     static final int QUIET_RETRIES = 5;
 
+    /** How often an attempt begins again because an earlier one may have overtaken it. */
+    static final int MAX_OVERTAKINGS = 3;
+
     private static final long SECOND = 1_000_000_000;
     private static final Backoff RETRIES = Backoff.inNanos(Duration.ofMillis(100), Duration.ofSeconds(2));
 
@@ -86,6 +89,8 @@ public final class ProcedureRunner implements AutoCloseable {
     private int quietRetries;
     private int failures;
     private int delays;
+    private int attempts;
+    private int overtakings;
 
     public ProcedureRunner(String node, Store store, Time time, Procedures procedures) {
         this.node = node;
@@ -131,6 +136,7 @@ public final class ProcedureRunner implements AutoCloseable {
             quietRetries = 0;
             progressNanos = time.nanos();
         }
+        attempts++;
         return over ? 0 : attempt(Optional.of(intent));
     }
 
@@ -176,9 +182,18 @@ public final class ProcedureRunner implements AutoCloseable {
         return 0;
     }
 
+    /** Returns whether the late call of an earlier attempt may have caused the failure. A new attempt takes that call into account. */
+    private boolean mayBeOvertaken(AdminException e) {
+        return (claim > 1 || attempts > 1)
+                && (e.error().equals("CHANGED") || e.error().equals("REFUSED") && claim > 1 && !aborting);
+    }
+
     private long fail(AdminException e) {
         close();
         failures++;
+        if (mayBeOvertaken(e) && ++overtakings <= MAX_OVERTAKINGS) {
+            return RETRIES.pause(failures - 1);
+        }
         boolean passes = Attempts.mayPass(e) || ALSO_PASSING.contains(e.error());
         if (passes && time.nanos() - progressNanos < timeoutNanos && quietRetries++ < QUIET_RETRIES) {
             return RETRIES.pause(failures - 1);

@@ -1,29 +1,23 @@
 package io.quorate.failover.handover;
 
-import io.quorate.failover.handover.ModelPort.Call;
 import io.quorate.failover.handover.ModelShard.Slot;
 import io.quorate.failover.handover.SafetyRules.Rule;
-import io.quorate.failover.procedure.NextStep;
-import io.quorate.failover.procedure.Procedure;
 import io.quorate.statemachine.cluster.metadata.ShardInfo.State;
-import io.quorate.statemachine.cluster.protocol.HandOverPlan;
-import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
-import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.KeyRanges.Range;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.slot.SlotCommand;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
@@ -38,6 +32,10 @@ final class HandOverSimulation {
         CRASH_IN_FLIGHT,
         REQUEST_LOST,
         REPLY_LOST,
+        /** The caller stops waiting, and its call arrives later. */
+        DELAYED,
+        /** The metadata has no leader for a while. */
+        METADATA_DOWN,
         /** The reply is lost, and the call is made again a little later. */
         REPEATED,
         /** Another runner adopts the operation, and this one goes on after a pause. */
@@ -59,27 +57,30 @@ final class HandOverSimulation {
         TWO_SPLITS_OF_ONE_ROUTE,
         TWO_SWITCHOVERS,
         SWITCHOVER_AND_BACK,
-        SPLIT_AND_SWITCHOVER
+        SPLIT_AND_SWITCHOVER;
+
+        static Scenario of(long seed) {
+            return values()[(int) (seed / SETUPS % values().length)];
+        }
     }
 
-    private record Intent(boolean split, ModelCluster cluster, ShardId shard) {}
+    /** Who runs the procedures. */
+    enum Runs {
+        IN_THE_COMMAND,
+        ON_THE_LEADER
+    }
 
     private record Event(long atNanos, long order, Runnable action) {}
 
     private record Line(long atNanos, int runner, Object what) {}
 
-    private static final class CrashException extends RuntimeException {
-        private static final long serialVersionUID = 1;
-
-        CrashException() {
-            super(null, null, false, false);
-        }
-    }
+    /** A seed's four lowest bits give the shard an archive, a reader with an observer, an arbiter, and demotions without tickets. */
+    static final int SETUPS = 16;
 
     static final ShardId ORDERS = new ShardId("orders");
 
     private static final ShardId CARTS = new ShardId("carts");
-    private static final Duration MAX_PAUSE = Duration.ofMillis(600);
+
     private static final int MOST_TICKS = 20_000;
     private static final int MOST_FAILURES = 3;
 
@@ -88,31 +89,37 @@ final class HandOverSimulation {
     final Set<String> outcomes = new HashSet<>();
 
     int calls;
+    int callers;
+    /** Whether a shard took writes once nothing was under way, before the operator looked at the findings. */
+    boolean tookWritesUnattended;
     /** How many next steps of findings the operator had to take. */
     int operatorSteps;
 
     private final long seed;
     private final Scenario scenario;
+    private final Runs runs;
+    private final Map<ModelCluster, ModelOperations> leaders = new LinkedHashMap<>();
     private final List<SafetyRules> families = new ArrayList<>();
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::atNanos).thenComparingLong(Event::order));
     private final List<Line> trace = new ArrayList<>();
-    /** The shards whose demotion crossed an abort, or arrived after the end of its operation. */
-    private final Set<ModelShard> demotedLate = new HashSet<>();
 
     private IntFunction<Fault> faults;
     private boolean abortsInPause;
     private boolean calm;
-    private boolean excusesLateDemotion;
-    private int runners;
-    private final Set<Runner> abortsUnderWay = new HashSet<>();
+
     private int ticks;
 
-    HandOverSimulation(long seed, Scenario scenario) {
+    HandOverSimulation(long seed, Scenario scenario, Runs runs) {
+        this.runs = runs;
         this.seed = seed;
         this.scenario = scenario;
         this.abortsInPause = scenario == Scenario.ABORTED_SPLIT || scenario == Scenario.ABORTED_SWITCHOVER;
         this.world = new ModelWorld(seed);
+        for (ModelCluster cluster : world.clusters) {
+            cluster.hasTickets = (seed & 8) == 0;
+            leaders.put(cluster, new ModelOperations(this));
+        }
         world.home.routes.put("r", new KeyRanges(List.of(new Range("", "k", CARTS), new Range("k", "", ORDERS))));
         addShard(ORDERS, "mz");
         if (scenario == Scenario.TWO_SPLITS_OF_ONE_ROUTE) {
@@ -137,10 +144,30 @@ final class HandOverSimulation {
         }
     }
 
+    /** Runs each scenario and setup once for each of its calls, with the fault at that call. */
+    static void atEveryCall(
+            Runs runs,
+            List<Scenario> scenarios,
+            List<Integer> setups,
+            Fault fault,
+            Consumer<HandOverSimulation> check) {
+        for (Scenario scenario : scenarios) {
+            for (int seed : setups) {
+                HandOverSimulation run;
+                int call = 0;
+                do {
+                    run = new HandOverSimulation(seed, scenario, runs);
+                    run.runWithFault(call, fault);
+                    check.accept(run);
+                } while (call++ < run.calls);
+            }
+        }
+    }
+
     /** Gives one call a fault. Links stay up, and the operator does not interfere. */
     void runWithFault(int call, Fault fault) {
         calm = true;
-        excusesLateDemotion = abortsInPause;
+
         run(number -> number == call ? fault : Fault.NONE);
     }
 
@@ -148,7 +175,7 @@ final class HandOverSimulation {
     void runWithRandomFaults() {
         int rarity = 8 << world.random.nextInt(4);
         int[] left = {8};
-        excusesLateDemotion = true;
+
         if (world.oneIn(2)) {
             after(world.random.nextInt(60), this::loseHalf);
         }
@@ -164,6 +191,7 @@ final class HandOverSimulation {
         try {
             begin();
             settle();
+            tookWritesUnattended = families.stream().allMatch(SafetyRules::takesWrites);
             faults = number -> Fault.NONE;
             calm = true;
             followFindings();
@@ -182,19 +210,19 @@ final class HandOverSimulation {
     }
 
     private void begin() {
-        Intent split = new Intent(true, world.home, ORDERS);
-        Intent switchover = new Intent(false, world.home, ORDERS);
-        List<Intent> intents =
+        ModelTask split = new ModelTask(true, world.home, ORDERS);
+        ModelTask switchover = new ModelTask(false, world.home, ORDERS);
+        List<ModelTask> tasks =
                 switch (scenario) {
                     case SPLIT, ABORTED_SPLIT -> List.of(split);
                     case SWITCHOVER, ABORTED_SWITCHOVER -> List.of(switchover);
                     case TWO_SPLITS_OF_ONE_SHARD -> List.of(split, split);
-                    case TWO_SPLITS_OF_ONE_ROUTE -> List.of(split, new Intent(true, world.home, CARTS));
+                    case TWO_SPLITS_OF_ONE_ROUTE -> List.of(split, new ModelTask(true, world.home, CARTS));
                     case TWO_SWITCHOVERS -> List.of(switchover, switchover);
-                    case SWITCHOVER_AND_BACK -> List.of(switchover, new Intent(false, world.remote, ORDERS));
+                    case SWITCHOVER_AND_BACK -> List.of(switchover, new ModelTask(false, world.remote, ORDERS));
                     case SPLIT_AND_SWITCHOVER -> List.of(split, switchover);
                 };
-        if (!intents.get(0).split()) {
+        if (!tasks.get(0).split()) {
             attachStandby();
             families.get(0).hasArbiter = (seed & 4) != 0;
             if (families.get(0).hasArbiter) {
@@ -203,9 +231,42 @@ final class HandOverSimulation {
         } else if (scenario == Scenario.SPLIT_AND_SWITCHOVER) {
             after(world.random.nextInt(40), this::attachStandby);
         }
-        for (int i = 0; i < intents.size(); i++) {
-            new Runner(intents.get(i), false, MOST_FAILURES).stepAfter(i * world.random.nextInt(40));
+        for (int i = 0; i < tasks.size(); i++) {
+            ModelTask task = tasks.get(i);
+            after(i * world.random.nextInt(40), () -> start(task, false, MOST_FAILURES));
         }
+    }
+
+    private void start(ModelTask task, boolean abort, int failures) {
+        if (runs == Runs.IN_THE_COMMAND) {
+            new ModelCommand(this, task, abort, failures).stepAfter(-1);
+        } else if (leaders.get(task.cluster()).submit(task, abort).isEmpty() && failures > 0) {
+            after(delay(), () -> start(task, abort, failures - 1));
+        }
+    }
+
+    Fault nextFault() {
+        return faults.apply(calls++);
+    }
+
+    /** Returns true once, in a scenario whose operator aborts while writes are stopped. */
+    boolean takeAbortInPause() {
+        boolean aborts = abortsInPause;
+        abortsInPause = false;
+        return aborts;
+    }
+
+    /** Returns a random number of ticks. */
+    int delay() {
+        return world.random.nextInt(world.oneIn(2) ? 15 : 150);
+    }
+
+    void log(int caller, Object what) {
+        trace.add(new Line(world.nowNanos, caller, what));
+    }
+
+    void checkAlways() {
+        families.forEach(SafetyRules::checkAlways);
     }
 
     private void attachStandby() {
@@ -229,12 +290,12 @@ final class HandOverSimulation {
         }
     }
 
-    private void after(int delayTicks, Runnable action) {
+    void after(int delayTicks, Runnable action) {
         events.add(new Event(world.nowNanos + delayTicks * ModelWorld.TICK_NANOS, world.random.nextLong(), action));
     }
 
     /** Also runs inside a call, so that everything else can happen between any two calls of one runner. */
-    private void pass(int count) {
+    void pass(int count) {
         for (int i = 0; i < count; i++) {
             Rule.THERE_IS_A_WAY_ON.check(++ticks < MOST_TICKS, () -> "a procedure does not end");
             world.tick(calm);
@@ -248,9 +309,10 @@ final class HandOverSimulation {
     }
 
     private void settle() {
-        while (!events.isEmpty()) {
+        while (!events.isEmpty() || world.clusters.stream().anyMatch(it -> world.nowNanos < it.downUntilNanos)) {
             pass(1);
         }
+        leaders.values().forEach(ModelOperations::checkEnded);
     }
 
     /** Takes the next step of each finding, as {@code ProtectionLapses} names it, until there is none. */
@@ -277,8 +339,8 @@ final class HandOverSimulation {
         for (ModelCluster cluster : world.clusters) {
             cluster.plans.values().stream()
                     .filter(plan -> !plan.isDone())
-                    .map(plan -> new Intent(plan.isSplit(), cluster, plan.shard()))
-                    .forEach(intent -> steps.add(() -> new Runner(intent, abort, 0).stepAfter(0)));
+                    .map(plan -> new ModelTask(plan.isSplit(), cluster, plan.shard()))
+                    .forEach(task -> steps.add(() -> start(task, abort, 0)));
         }
         for (ModelShard shard : world.shards()) {
             for (Slot slot : shard.slots.values()) {
@@ -290,12 +352,9 @@ final class HandOverSimulation {
                 steps.add(() -> world.setArbiter(shard));
             }
         }
-        // No finding reports this case; see docs/internals/hand-over.md.
+        // The status leaves this finding out while a plan is unfinished.
         for (ModelShard shard : world.shards()) {
-            if (excusesLateDemotion
-                    && demotedLate.contains(shard)
-                    && !shard.isSealed()
-                    && !familyOf(shard.id).takesWrites()) {
+            if (steps.isEmpty() && shard.mayBeDemotedLate()) {
                 steps.add(() -> {
                     outcomes.add("demoted late");
                     shard.promote(Inheritance.NOTHING);
@@ -305,170 +364,7 @@ final class HandOverSimulation {
         return steps;
     }
 
-    /** Carries out one intent. A successor adopts the intent if the runner crashes or fails. */
-    private final class Runner implements ModelPort.Network {
-        private final int number = ++runners;
-        private final Intent intent;
-        private final Procedure<HandOverReport> procedure;
-        private final int failuresLeft;
-        private boolean aborts;
-        private boolean beginsAgain;
-        private boolean deposed;
-        private boolean acting;
-
-        Runner(Intent intent, boolean aborts, int failuresLeft) {
-            this.intent = intent;
-            this.aborts = aborts;
-            this.failuresLeft = failuresLeft;
-            ClusterPort here = new ModelPort(world, intent.cluster(), this);
-            ClusterPort there = new ModelPort(world, world.other(intent.cluster()), this);
-            Optional<String> boundary = Optional.of(intent.shard().equals(ORDERS) ? "t" : "e");
-            Optional<String> archives = Optional.of("/new").filter(any -> familyOf(intent.shard()).hasArchive);
-            this.procedure = intent.split()
-                    ? new ShardSplit(here, intent.shard(), this::log)
-                            .procedure(new ShardSplit.Request(List.of(), boundary, archives, MAX_PAUSE))
-                    : new StandbySwitchover(here, there, intent.shard(), this::log)
-                            .procedure(new StandbySwitchover.Request(ModelWorld.STANDBY, List.of(), true, MAX_PAUSE));
-        }
-
-        private void log(Object what) {
-            trace.add(new Line(world.nowNanos, number, what));
-        }
-
-        void stepAfter(int delayTicks) {
-            after(delayTicks, this::step);
-        }
-
-        private void step() {
-            boolean aborting = aborts;
-            if (aborting) {
-                abortsUnderWay.add(this);
-            }
-            try {
-                acting = false;
-                NextStep<HandOverReport> step =
-                        aborting ? procedure.nextOfAbort(world.nowNanos) : procedure.next(world.nowNanos);
-                if (step instanceof NextStep.Act<HandOverReport> act) {
-                    acting = true;
-                    noteProgress(act.progress());
-                    act.change().run();
-                    stepAfter(0);
-                } else if (step instanceof NextStep.Wait<HandOverReport> wait) {
-                    after(wait.nanos() == 0 ? -1 : (int) (wait.nanos() / ModelWorld.TICK_NANOS), this::step);
-                } else {
-                    log(step);
-                    end(step.getClass().getSimpleName());
-                }
-            } catch (CrashException e) {
-                end("crashed");
-                adopt(aborts, failuresLeft);
-            } catch (AdminException e) {
-                log(e);
-                end(e.error());
-                if (failuresLeft > 0) { // An abort that is refused has come too late, so the operation goes on.
-                    adopt(aborts && !(aborting && e.error().equals("REFUSED")), failuresLeft - 1);
-                }
-            }
-        }
-
-        private void noteProgress(String line) {
-            if (abortsInPause && line.startsWith("sending")) {
-                abortsInPause = false;
-                aborts = true;
-            }
-            familyOf(intent.shard()).hasArbiter &= !line.equals(StandbySwitchover.ARBITER_STAYS_BEHIND);
-        }
-
-        private void end(String outcome) {
-            outcomes.add(outcome);
-            abortsUnderWay.remove(this);
-            if (beginsAgain) {
-                new Runner(intent, false, 1).stepAfter(0);
-            }
-        }
-
-        private void adopt(boolean abort, int failures) {
-            if (!deposed) {
-                deposed = true;
-                new Runner(intent, abort, failures).stepAfter(world.random.nextInt(10));
-            }
-        }
-
-        @Override
-        public <R> R send(Call<R> call) {
-            if (call.changes() && !acting) {
-                throw new AssertionError("a procedure changes the cluster while it decides: " + call);
-            }
-            Fault fault = faults.apply(calls++);
-            if (fault != Fault.NONE) {
-                log(fault);
-            }
-            switch (fault) {
-                case CRASH_AFTER, REPLY_LOST -> deliverUnanswered(call);
-                case CRASH_IN_FLIGHT -> after(delay(), () -> deliverUnanswered(call));
-                case REPEATED -> {
-                    deliverUnanswered(call);
-                    pass(world.random.nextInt(5));
-                }
-                case DEPOSED -> {
-                    adopt(aborts, failuresLeft);
-                    pass(delay());
-                }
-                case OVERTAKEN -> {
-                    Runner other = new Runner(intent, true, 1);
-                    other.beginsAgain = !world.oneIn(3);
-                    other.stepAfter(0);
-                    pass(delay());
-                }
-                default -> aborts |= fault == Fault.ABORTED;
-            }
-            return switch (fault) {
-                case CRASH_BEFORE, CRASH_AFTER, CRASH_IN_FLIGHT -> throw new CrashException();
-                case REQUEST_LOST, REPLY_LOST -> throw new AdminException("NO_ANSWER", "no answer to " + call);
-                default -> deliver(call);
-            };
-        }
-
-        private Optional<HandOverPlan> storedPlan() {
-            return Optional.ofNullable(intent.cluster().plans.get(intent.shard()));
-        }
-
-        private int delay() {
-            return world.random.nextInt(world.oneIn(2) ? 15 : 150);
-        }
-
-        private void deliverUnanswered(Call<?> call) {
-            try {
-                deliver(call);
-            } catch (AdminException unheard) {
-                log(unheard);
-            }
-        }
-
-        private <R> R deliver(Call<R> call) {
-            if (!call.changes()) {
-                return call.effect().get();
-            }
-            log(call);
-            Optional<HandOverPlan> before = storedPlan();
-            if (call.name().equals(LogOps.DEMOTE.name())
-                    && (!abortsUnderWay.isEmpty()
-                            || before.filter(plan -> plan.stage() == Stage.PREPARING)
-                                    .isEmpty())) {
-                call.cluster().find(call.shard()).filter(ModelShard::isWritable).ifPresent(demotedLate::add);
-            }
-            R reply = call.effect().get();
-            // An operator who abandons a committed switchover is told that its arbiter may be gone.
-            if (before.filter(plan -> plan.stage() == Stage.COMMITTED).isPresent()
-                    && storedPlan().isEmpty()) {
-                familyOf(intent.shard()).hasArbiter = false;
-            }
-            families.forEach(SafetyRules::checkAlways);
-            return reply;
-        }
-    }
-
-    private SafetyRules familyOf(ShardId origin) {
+    SafetyRules familyOf(ShardId origin) {
         return families.get(origin.equals(ORDERS) ? 0 : 1);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.failover.handover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.failover.handover.HandOverSimulation.Fault;
+import io.quorate.failover.handover.HandOverSimulation.Runs;
 import io.quorate.failover.handover.HandOverSimulation.Scenario;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.topology.ShardId;
@@ -15,13 +16,13 @@ import org.junit.jupiter.api.Test;
 
 /** A failure names its seed. {@code -Dhandover.seed=N} replays it, and {@code -Dhandover.seeds=N} sets how many run. */
 class HandOverSimulationTest {
-    /** A seed's three lowest bits give the shard an archive, a reader with an observer, and an arbiter. */
-    private static final int SETUPS = 8;
+    /** Every setup with tickets, and two without. */
+    private static final List<Integer> SETUPS = List.of(0, 1, 2, 3, 4, 5, 6, 7, 8, 15);
 
     private static final List<Scenario> PLAIN = List.of(Scenario.SPLIT, Scenario.SWITCHOVER);
     private static final List<Scenario> ABORTED = List.of(Scenario.ABORTED_SPLIT, Scenario.ABORTED_SWITCHOVER);
-    private static final Set<Fault> RUNNER_FAULTS =
-            EnumSet.complementOf(EnumSet.of(Fault.NONE, Fault.ABORTED, Fault.OVERTAKEN));
+    private static final Set<Fault> RUNNER_FAULTS = EnumSet.complementOf(
+            EnumSet.of(Fault.NONE, Fault.ABORTED, Fault.OVERTAKEN, Fault.DELAYED, Fault.METADATA_DOWN));
 
     @Test
     void theRulesHoldUnderRandomFaults() {
@@ -34,12 +35,12 @@ class HandOverSimulationTest {
         for (long seed = 0; seed < Long.getLong("handover.seeds", 3000); seed++) {
             outcomes.addAll(simulate(seed));
         }
-        assertThat(outcomes).contains("Done", "Undone", "crashed", "CHANGED", "FAILED", "INDETERMINATE", "BEHIND");
+        assertThat(outcomes)
+                .contains("Done", "Undone", "crashed", "CHANGED", "FAILED", "INDETERMINATE", "BEHIND", "demoted late");
     }
 
     private static Set<String> simulate(long seed) {
-        HandOverSimulation run =
-                new HandOverSimulation(seed, Scenario.values()[(int) (seed % Scenario.values().length)]);
+        HandOverSimulation run = new HandOverSimulation(seed, Scenario.of(seed), Runs.IN_THE_COMMAND);
         run.runWithRandomFaults();
         return run.outcomes;
     }
@@ -94,9 +95,9 @@ class HandOverSimulationTest {
     /** A split that stalls before it stores its plan can store it after a switchover. */
     @Test
     void theAbortOfASplitDoesNotPromoteAShardThatFollowsItsSuccessor() {
-        HandOverSimulation split = new HandOverSimulation(0, Scenario.SPLIT);
+        HandOverSimulation split = new HandOverSimulation(0, Scenario.SPLIT, Runs.IN_THE_COMMAND);
         split.runWithFault(0, Fault.NONE);
-        HandOverSimulation switchover = new HandOverSimulation(0, Scenario.SWITCHOVER);
+        HandOverSimulation switchover = new HandOverSimulation(0, Scenario.SWITCHOVER, Runs.IN_THE_COMMAND);
         switchover.runWithFault(0, Fault.NONE);
         ModelCluster home = switchover.world.home;
         ShardId orders = HandOverSimulation.ORDERS;
@@ -116,8 +117,8 @@ class HandOverSimulationTest {
     @Test
     void aSeedAlwaysRunsTheSameWay() {
         for (Scenario scenario : Scenario.values()) {
-            HandOverSimulation first = new HandOverSimulation(7, scenario);
-            HandOverSimulation second = new HandOverSimulation(7, scenario);
+            HandOverSimulation first = new HandOverSimulation(7, scenario, Runs.IN_THE_COMMAND);
+            HandOverSimulation second = new HandOverSimulation(7, scenario, Runs.IN_THE_COMMAND);
             first.runWithRandomFaults();
             second.runWithRandomFaults();
             assertThat(second).hasToString(first.toString());
@@ -125,16 +126,6 @@ class HandOverSimulationTest {
     }
 
     private static void atEveryCall(List<Scenario> scenarios, Fault fault, Consumer<HandOverSimulation> check) {
-        for (Scenario scenario : scenarios) {
-            for (int seed = 0; seed < SETUPS; seed++) {
-                HandOverSimulation run;
-                int call = 0;
-                do {
-                    run = new HandOverSimulation(seed, scenario);
-                    run.runWithFault(call, fault);
-                    check.accept(run);
-                } while (call++ < run.calls);
-            }
-        }
+        HandOverSimulation.atEveryCall(Runs.IN_THE_COMMAND, scenarios, SETUPS, fault, check);
     }
 }

@@ -33,6 +33,11 @@ final class ModelCluster {
     final Map<String, Route> routes = new TreeMap<>();
     final Map<ShardId, HandOverPlan> plans = new TreeMap<>();
 
+    /** False for shards below feature level 10, as far as their demotions go. */
+    boolean hasTickets = true;
+
+    long downUntilNanos;
+
     private final ClusterId id;
 
     ModelCluster(int number) {
@@ -52,6 +57,13 @@ final class ModelCluster {
         return find(name).orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "there is no shard " + name));
     }
 
+    void create(ShardOps.Create request) {
+        if (find(request.shard()).isEmpty()) {
+            request.halfOf().ifPresent(split -> split.checkRuns(Optional.ofNullable(plans.get(split.shard()))));
+        }
+        create(request.shard(), request.standby());
+    }
+
     ModelShard create(ShardId name, boolean standby) {
         ModelShard known = shards.get(name);
         if (known != null && known.state == State.REMOVING) {
@@ -63,7 +75,8 @@ final class ModelCluster {
             shards.put(
                     name,
                     new ModelShard(
-                            new ShardDescriptor(id, name, new Generation(generation), "kv", 1, standby, voters)));
+                            new ShardDescriptor(id, name, new Generation(generation), "kv", 1, standby, voters),
+                            hasTickets));
         }
         return shards.get(name);
     }
@@ -90,6 +103,8 @@ final class ModelCluster {
             leader.changeSlot(new SlotCommand(kind, it.slot(), it.lsn(), it.maxBytes(), it.target(), it.awaited()));
         } else if (request instanceof LogOps.Demote demote) {
             leader.demote(demote);
+        } else if (request instanceof HandOverOps.Demotion demotion) {
+            leader.demote(demotion);
         } else if (request instanceof HandOverOps.Inherit inherit) {
             leader.inherit(inherit);
         } else if (operation == HandOverOps.CHANGE_KEYS) {

@@ -21,6 +21,13 @@ import java.util.function.Supplier;
 record ModelPort(ModelWorld world, ModelCluster cluster, Network network) implements ClusterPort {
     /** One call, which the network may deliver at any time and any number of times. */
     record Call<R>(String name, ModelCluster cluster, ShardId shard, boolean changes, Supplier<R> effect) {
+        /** The name of a runner's call to its store. */
+        static final String INTENT = "intent";
+
+        boolean changesCluster() {
+            return changes && !name.equals(INTENT);
+        }
+
         @Override
         public String toString() {
             return name + " " + shard + " at " + cluster.address;
@@ -105,7 +112,7 @@ record ModelPort(ModelWorld world, ModelCluster cluster, Network network) implem
 
     @Override
     public void create(ShardOps.Create shard) {
-        change("create", shard.shard(), () -> cluster.create(shard.shard(), shard.standby()));
+        change("create", shard.shard(), () -> cluster.create(shard));
     }
 
     @Override

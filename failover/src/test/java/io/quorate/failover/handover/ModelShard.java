@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.LateDemotion;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.ShipTarget;
@@ -21,6 +22,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.DemotionTicket;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.LogHistory;
@@ -93,9 +95,11 @@ final class ModelShard {
 
     private final FollowedLog log;
     private final UUID group;
+    private final boolean hasTickets;
     private OwnedKeys keys = OwnedKeys.ALL;
 
-    ModelShard(ShardDescriptor descriptor) {
+    ModelShard(ShardDescriptor descriptor, boolean hasTickets) {
+        this.hasTickets = hasTickets;
         this.id = descriptor.shard();
         this.descriptor = descriptor;
         this.peers = new ArrayList<>(descriptor.peers());
@@ -137,7 +141,20 @@ final class ModelShard {
                 0,
                 0,
                 Optional.empty(),
-                Optional.of(keys).filter(it -> !it.isAll()).map(OwnedKeys::encode));
+                Optional.of(keys).filter(it -> !it.isAll()).map(OwnedKeys::encode),
+                Optional.of(standing.ticket().encode()).filter(any -> hasTickets));
+    }
+
+    boolean mayBeDemotedLate() {
+        return LateDemotion.isPossible(
+                descriptor, log.standing(), hasTickets ? VersionSupport.OWNERSHIP : VersionSupport.EMBEDDING);
+    }
+
+    void demote(HandOverOps.Demotion request) {
+        log.demote(new DemotionTicket.Command(DemotionTicket.decode(request.ticket()), request.cancels()).encode())
+                .ifPresent(rejected -> {
+                    throw new AdminException("CHANGED", rejected.message());
+                });
     }
 
     void demote(LogOps.Demote request) {

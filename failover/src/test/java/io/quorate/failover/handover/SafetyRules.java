@@ -17,7 +17,11 @@ final class SafetyRules {
         ONE_WRITABLE_SIDE,
         HEALTHY_MEANS_HEALTHY,
         LAST_COPY_IS_KEPT,
-        THERE_IS_A_WAY_ON;
+        THERE_IS_A_WAY_ON,
+        /** A shard has one running operation, and only that operation's last runner records anything. */
+        ONE_RUNNER,
+        /** An operation that fails does not deny its changes. */
+        TRUE_OUTCOME;
 
         void check(boolean holds, Supplier<String> violation) {
             if (!holds) {
@@ -98,6 +102,10 @@ final class SafetyRules {
             Rule.HEALTHY_MEANS_HEALTHY.check(
                     writable.stream().anyMatch(shard -> shard.id.equals(routed) && shard.owns(key)),
                     () -> "the route sends " + key + " to " + routed + ", which takes no writes of it");
+        }
+        for (ModelShard shard : family()) {
+            Rule.HEALTHY_MEANS_HEALTHY.check(
+                    shard.id.equals(origin) || shard.isWritable(), () -> "an aborted split has left " + shard.id);
         }
         for (ModelShard shard : writable) {
             Rule.HEALTHY_MEANS_HEALTHY.check(

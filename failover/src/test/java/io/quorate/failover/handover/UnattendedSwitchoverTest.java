@@ -20,10 +20,12 @@ class UnattendedSwitchoverTest implements ModelPort.Network {
     private static final ShardId ORDERS = HandOverSimulation.ORDERS;
 
     private final ModelWorld world = new ModelWorld(0);
-    private final ModelShard primary = world.home.create(ORDERS, false);
+    private final ModelShard primary;
     private boolean interruptsDemotion;
 
     UnattendedSwitchoverTest() {
+        world.home.hasTickets = false;
+        primary = world.home.create(ORDERS, false);
         new SafetyRules(world, ORDERS, "mz").write();
         world.attachStandby(ORDERS);
     }

@@ -16,6 +16,9 @@ class PlantedHandOverBugsTest {
     private static final String PACKAGE = "io.quorate.failover.handover.";
     private static final PatchedTestRun SIMULATION = new PatchedTestRun("failover", PACKAGE + "HandOverSimulationTest");
 
+    private static final PatchedTestRun OPERATIONS =
+            new PatchedTestRun("failover", PACKAGE + "OperationSimulationTest");
+
     private static final String RANDOM = "theRulesHoldUnderRandomFaults";
     private static final String OVERTAKEN = "theRulesHoldIfAnotherCommandAbortsAtAnyCall";
 
@@ -27,7 +30,7 @@ class PlantedHandOverBugsTest {
         assertThat(failureWith(
                         RANDOM,
                         "ShardSplit",
-                        "source.demote()), read(() -> { LogState last = source.checkedState(); if (!last.standby())",
+                        "source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby())",
                         "NOTHING), read(() -> { LogState last = source.checkedState(); if (false)"))
                 .contains("NO_SILENT_LOSS");
     }
@@ -80,6 +83,36 @@ class PlantedHandOverBugsTest {
 
         assertThat(new PatchedTestRun("failover", PACKAGE + "UnattendedSwitchoverTest").failureOf(test, bug, directory))
                 .contains("Assertion");
+    }
+
+    /** The five rules, the runner's own two, and each condition that keeps a late change from taking effect. */
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '#', textBlock = """
+            handover.ShardSplit # source.demote(before)), read(() -> { LogState last = source.checkedState(); if (!last.standby()) # NOTHING), read(() -> { LogState last = source.checkedState(); if (false) # NO_SILENT_LOSS
+            handover.ShardSplit # inherited, last.featureLevel() # inherited, 9 # ONE_WRITABLE_SIDE
+            handover.SplitAbort # ifUnsealed(source::cancelDemotion) # NOTHING # takes no writes
+            handover.StandbySwitchover # confirmAfter(primary.state(), primary::cancelDemotion) # NOTHING # takes no writes
+            handover.ShardSplit # creation(half.id, leader).asHalfOf(plan.get()) # creation(half.id, leader) # an aborted split has left
+            handover.SplitAbort # Optional.of(shard.groupId()) # Optional.empty() # LAST_COPY_IS_KEPT
+            handover.ShardSplit # refill(leader, before) # NOTHING # THERE_IS_A_WAY_ON
+            procedure.ProcedureRunner # intent.claim() == claim && # true && # ONE_RUNNER
+            procedure.IntentRules # other.locks().contains(lock) # false # ONE_RUNNER
+            procedure.ProcedureRunner # claim > 1 || procedures.mayHaveChanged() # procedures.mayHaveChanged() # TRUE_OUTCOME
+            """)
+    void aBugIsCaughtUnderTheRunner(String className, String before, String after, String report) throws Exception {
+        Patch bug = Patch.ofMain("failover", "io.quorate.failover." + className, before, after);
+
+        assertThat(OPERATIONS.failureOf(RANDOM, bug, directory)).contains(report);
+    }
+
+    @Test
+    void aSuccessorThatGivesUpAfterALateChangeIsCaught() throws Exception {
+        Patch bug = Patch.ofMain(
+                "failover", "io.quorate.failover.procedure.ProcedureRunner", "mayBeOvertaken(e) &&", "false &&");
+
+        assertThat(OPERATIONS.failureOf(
+                        "anOperationFinishesWithoutAnOperatorIfItsLeaderChangesAtAnyCall", bug, directory))
+                .contains("error=CHANGED");
     }
 
     private String failureWith(String test, String className, String before, String after) throws Exception {

@@ -14,6 +14,7 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.DemotionTicket;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.Numbering;
@@ -159,10 +160,13 @@ public final class BatchSequencer {
             return objection.isPresent() ? objection.get() : new Committed(applied(), ApplyResult.OK);
         }
         if (record.kind() == EntryKind.DEMOTE) {
-            if (!followed.isStandby() && versions.current().featureLevel() >= VersionSupport.DIVERGENCE) {
+            boolean wasPrimary = !followed.isStandby();
+            Optional<Rejected> objection = followed.demote(record.payload());
+            if (wasPrimary
+                    && (followed.isStandby() || !DemotionTicket.Command.isOne(record.payload()))
+                    && versions.current().featureLevel() >= VersionSupport.DIVERGENCE) {
                 followed.forgetLastChecksum();
             }
-            Optional<Rejected> objection = followed.demote(record.payload());
             return objection.isPresent() ? objection.get() : new Committed(applied(), ApplyResult.OK);
         }
         if (record.kind() == EntryKind.PROMOTE) {

@@ -25,7 +25,7 @@ public enum EntryKind {
     PROMOTE(8),
     /**
      * From it on the log follows another one. Payload: {@code LogHistory} of that one, which must go on where this one was followed; or
-     * nothing at an operator's word.
+     * nothing at an operator's word. From feature level 10 it may also be a {@code DemotionTicket.Command}.
      */
     DEMOTE(9),
     /** Changes a striped object, from feature level 3 on. Payload: {@code StripeCommand}. Outside of any session. */

@@ -28,7 +28,8 @@ import java.util.UUID;
  *     24    8  {@link Standing#fork}, 0 for none
  *     32    .  {@link LogHistory}
  *      .    8  {@link Standing#epoch}; earlier builds leave it out and pass over it, so nothing that is applied may depend on it
- *      .    .  {@link ShardGuard}, only if the shard has one; the version is 2 then
+ *      .    8  {@link DemotionTicket#cancellations}, only if there are any; the version is 3 then
+ *      .    .  {@link ShardGuard}, in version 3, or else only if the shard has one; the version is 2 then
  *    end    4  CRC32C of all before
  * </pre>
  *
@@ -38,6 +39,7 @@ public final class FollowedLog {
     private static final int MAGIC = 0x51464c57;
     private static final int VERSION = 1;
     private static final int GUARDED_VERSION = 2;
+    private static final int CANCELLED_VERSION = 3;
     private static final int HEADER_BYTES = 32;
     private static final int ALL = -1;
     static final int PROMOTION_BYTES = 2 * Long.BYTES + 1;
@@ -62,6 +64,7 @@ public final class FollowedLog {
     private boolean diverged;
 
     private ShardGuard guard = ShardGuard.ABSENT;
+    private long cancellations;
 
     private FollowedLog(boolean standby, LogHistory history) {
         this.standby = standby;
@@ -99,7 +102,7 @@ public final class FollowedLog {
     /** What others may see of it. */
     public Standing standing() {
         Optional<Lsn> forked = fork == 0 ? Optional.empty() : Optional.of(new Lsn(fork));
-        return new Standing(standby, isCopying(), history, forked, epoch, diverged, succeeded, guard);
+        return new Standing(standby, isCopying(), history, forked, epoch, diverged, succeeded, guard, cancellations);
     }
 
     /**
@@ -113,6 +116,7 @@ public final class FollowedLog {
      * @param diverged whether it takes nothing any more, see {@link #stopIfDiverged}
      * @param succeeded whether its keys went to other shards, for good
      * @param guard what the shard refuses because it has an arbiter
+     * @param cancellations as {@link DemotionTicket#cancellations}
      */
     public record Standing(
             boolean standby,
@@ -122,7 +126,21 @@ public final class FollowedLog {
             long epoch,
             boolean diverged,
             boolean succeeded,
-            ShardGuard guard) {
+            ShardGuard guard,
+            long cancellations) {
+        @SuppressWarnings("checkstyle:ParameterNumber")
+        public Standing(
+                boolean standby,
+                boolean copying,
+                LogHistory history,
+                Optional<Lsn> fork,
+                long epoch,
+                boolean diverged,
+                boolean succeeded,
+                ShardGuard guard) {
+            this(standby, copying, history, fork, epoch, diverged, succeeded, guard, 0);
+        }
+
         /** Of a shard without a guard. */
         public Standing(
                 boolean standby,
@@ -138,6 +156,20 @@ public final class FollowedLog {
         /** Of a log that has followed no entry. */
         public Standing(boolean standby, boolean copying, LogHistory history, Optional<Lsn> fork) {
             this(standby, copying, history, fork, 0, false, false);
+        }
+
+        /** Returns the only ticket that can demote it now. */
+        public DemotionTicket ticket() {
+            return new DemotionTicket(history, cancellations);
+        }
+
+        /** Returns why a demotion with this ticket is refused. A standby accepts any, because that changes nothing. */
+        public Optional<Rejected> objectionTo(DemotionTicket ticket) {
+            return standby || ticket.equals(ticket())
+                    ? Optional.empty()
+                    : Optional.of(new Rejected(
+                            RejectReason.OTHER_HISTORY,
+                            "another command has promoted it, or has aborted the operation"));
         }
 
         /** What an operator has to see to; empty if nothing. */
@@ -341,6 +373,7 @@ public final class FollowedLog {
             guard = ShardGuard.ABSENT;
         }
         standby = false;
+        cancellations = 0;
         diverged = false;
         epoch = 0;
         fork = 0;
@@ -369,10 +402,13 @@ public final class FollowedLog {
     /**
      * Carries out a record of kind {@link EntryKind#DEMOTE}, which takes no LSN: what a standby has of this log stays the whole of it.
      *
-     * @param payload as {@link #succession}, or empty
-     * @return why not; empty if it is a standby now
+     * @param payload as {@link #succession}, a {@link DemotionTicket.Command}, or empty
+     * @return why not; empty if it is a standby now, or the ticket is cancelled
      */
     public Optional<Rejected> demote(Bytes payload) {
+        if (DemotionTicket.Command.isOne(payload)) {
+            return apply(DemotionTicket.Command.decode(payload));
+        }
         if (!payload.isEmpty()) {
             LogHistory successor = LogHistory.decode(payload);
             if (!history.isContinuedBy(successor)) {
@@ -384,6 +420,18 @@ public final class FollowedLog {
         }
         changed = true;
         standby = true;
+        return Optional.empty();
+    }
+
+    private Optional<Rejected> apply(DemotionTicket.Command command) {
+        Optional<Rejected> objection = standing().objectionTo(command.ticket());
+        if (!command.cancels()) {
+            return objection.or(() -> demote(Bytes.EMPTY));
+        }
+        if (!standby && objection.isEmpty()) {
+            cancellations++;
+            changed = true;
+        }
         return Optional.empty();
     }
 
@@ -415,10 +463,14 @@ public final class FollowedLog {
     }
 
     private Bytes encode() {
-        Encoder out = new Encoder().i32(MAGIC).u8(guard.isAbsent() ? VERSION : GUARDED_VERSION);
+        int version = cancellations != 0 ? CANCELLED_VERSION : guard.isAbsent() ? VERSION : GUARDED_VERSION;
+        Encoder out = new Encoder().i32(MAGIC).u8(version);
         out.flag(standby).flag(succeeded).flag(diverged).i32(lastChecksum);
         out.i32(parts).u64(copy).u64(fork).raw(history.encode()).u64(epoch);
-        return (guard.isAbsent() ? out : guard.write(out)).checksum().toBytes();
+        if (version == CANCELLED_VERSION) {
+            out.u64(cancellations);
+        }
+        return (version == VERSION ? out : guard.write(out)).checksum().toBytes();
     }
 
     /**
@@ -430,9 +482,10 @@ public final class FollowedLog {
         int end = stored.length() - Integer.BYTES;
         if (end < HEADER_BYTES
                 || stored.intAt(0) != MAGIC
-                || stored.at(4) != VERSION && stored.at(4) != GUARDED_VERSION) {
-            throw new CorruptFormatException("what a log follows is not stored in version " + VERSION + " or "
-                    + GUARDED_VERSION + ": " + stored);
+                || stored.at(4) < VERSION
+                || stored.at(4) > CANCELLED_VERSION) {
+            throw new CorruptFormatException("what a log follows is not stored in version " + VERSION + " to "
+                    + CANCELLED_VERSION + ": " + stored);
         }
         Decoder tail = new Decoder("what a log follows", Decoder.verified("what a log follows", stored));
         tail.raw(HEADER_BYTES);
@@ -444,7 +497,8 @@ public final class FollowedLog {
         log.copy = stored.longAt(16);
         log.fork = stored.longAt(24);
         log.epoch = tail.remaining() >= Long.BYTES ? tail.u64() : 0;
-        if (stored.at(4) == GUARDED_VERSION) {
+        log.cancellations = stored.at(4) == CANCELLED_VERSION ? tail.u64() : 0;
+        if (stored.at(4) != VERSION) {
             log.guard = Decoder.decode("guard", tail.rest(), ShardGuard::read);
         }
         if (log.fork < 0) {

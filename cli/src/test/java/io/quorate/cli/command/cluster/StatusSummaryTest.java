@@ -400,6 +400,8 @@ class StatusSummaryTest {
             ''        | `lapses`:[{`shard`:`orders`,`kind`:`arbiter`,`text`:`x`}] | 7 | arbiter_problem
             ''        | `lapses`:[{`shard`:`orders`,`kind`:`hand-over`,`text`:`x`}] | 7 | handover_unfinished
             ''        | `lapses`:[{`shard`:`orders`,`kind`:`hand-over`,`text`:`x`}],`findings`:[{`code`:`operation_running`,`shard`:`orders`,`message`:`x`}] | 7 | operation_running
+            ''        | `lapses`:[{`shard`:`orders`,`kind`:`demoted`,`text`:`x`}] | 7 | standby_stopped
+            ''        | `lapses`:[{`shard`:`orders`,`kind`:`demoted`,`text`:`x`},{`shard`:`orders`,`kind`:`hand-over`,`text`:`x`}] | 7 | handover_unfinished
             ''        | `address`:`moved:1`                                      | 7 | node_moved
             ''        | `dismissed`:`x`                                          | 5 | shard_down node_not_serving
             ''        | `shards`:[],`unopened`:{`orders`:`x`}                    | 5 | shard_down replica_missing replica_unopened

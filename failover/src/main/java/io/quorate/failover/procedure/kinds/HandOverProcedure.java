@@ -4,14 +4,7 @@ import io.quorate.failover.handover.HandOverReport;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
-import io.quorate.statemachine.cluster.protocol.HandOverOps;
-import io.quorate.statemachine.cluster.protocol.HandOverPlan;
-import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.ShardId;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
@@ -28,13 +21,6 @@ final class HandOverProcedure implements Procedure<Result> {
         this.steps = steps;
         this.result = result;
         this.complete = complete;
-    }
-
-    static Optional<HandOverPlan> finishedPlan(ClusterAdmin admin, ShardId shard) {
-        return NodeModules.calls(admin)
-                .onMetadata(HandOverOps.PLAN, new LogOps.Of(shard))
-                .plan()
-                .filter(HandOverPlan::isDone);
     }
 
     @Override

@@ -7,7 +7,6 @@ import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
-import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -66,12 +65,11 @@ public final class SplitKind implements ProcedureKind<SplitOptions> {
 
     @Override
     public Procedure<Result> open(SplitOptions options, Submission request, Connections connections) {
+        return procedure(new ShardSplit(connections.here(), options.shard(), connections::progress), options, request);
+    }
+
+    public static Procedure<Result> procedure(ShardSplit split, SplitOptions options, Submission request) {
         return new HandOverProcedure(
-                new ShardSplit(connections.here(), options.shard(), connections::progress).procedure(request(options)),
-                SplitKind::result,
-                () -> !request.abort()
-                        && HandOverProcedure.finishedPlan(connections.here(), options.shard())
-                                .filter(HandOverPlan::isSplit)
-                                .isPresent());
+                split.procedure(request(options)), SplitKind::result, () -> !request.abort() && split.isComplete());
     }
 }

@@ -9,8 +9,6 @@ import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
-import io.quorate.statemachine.cluster.protocol.HandOverOps;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -100,17 +98,16 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
     public Procedure<Result> open(SwitchoverOptions options, Submission request, Connections connections) {
         ClusterAdmin here = connections.here();
         ClusterAdmin there = connections.to(options.standby(), options.standbyCluster());
+        return procedure(new StandbySwitchover(here, there, options.shard(), connections::progress), options, request);
+    }
+
+    public static Procedure<Result> procedure(
+            StandbySwitchover switchover, SwitchoverOptions options, Submission request) {
         long mark = UUID.nameUUIDFromBytes(request.id().getBytes(StandardCharsets.UTF_8))
                 .getMostSignificantBits();
         return new HandOverProcedure(
-                new StandbySwitchover(here, there, options.shard(), connections::progress)
-                        .procedure(request(options), mark),
+                switchover.procedure(request(options), mark),
                 report -> result(options, report),
-                // A primary may still have the finished plan of an earlier switchover.
-                () -> !request.abort()
-                        && HandOverProcedure.finishedPlan(here, options.shard()).isPresent()
-                        && NodeModules.calls(here)
-                                .onLeader(HandOverOps.STATE, new LogOps.Of(options.shard()))
-                                .standby());
+                () -> !request.abort() && switchover.isComplete());
     }
 }

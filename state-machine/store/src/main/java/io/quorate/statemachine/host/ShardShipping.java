@@ -9,6 +9,7 @@ import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.segment.SealedSegment;
+import io.quorate.wal.ship.DemotionTicket;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.KeysCommand;
@@ -155,6 +156,9 @@ public interface ShardShipping {
 
     /** The same, after which this one is never promoted again. */
     CompletableFuture<AppendOutcome> succeed(LogHistory successor, Duration timeout);
+
+    /** Demotes the shard if the ticket is still valid, or cancels the ticket. */
+    CompletableFuture<AppendOutcome> applyTicket(DemotionTicket.Command command, Duration timeout);
 
     /** What the log of a slot is sent to. */
     enum Receiver {

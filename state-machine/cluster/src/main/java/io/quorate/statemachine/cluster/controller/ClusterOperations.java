@@ -8,7 +8,9 @@ import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -100,17 +102,32 @@ public final class ClusterOperations {
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
         ShardRecord record = request.preloaded() ? empty.on(ShardRecord.AWAITED) : empty;
         if (!request.dryRun()) {
-            changeWith(descriptor.peers(), record.key(), before, record.write());
+            List<MetadataShard.Change> changes = changesWith(descriptor.peers(), record.key(), before, record.write());
+            request.halfOf().map(this::whileRunning).ifPresent(changes::add);
+            metadata.replaceAll(changes);
         }
         return new ShardOps.Created(record, request.dryRun());
     }
 
+    /** Returns a change that changes nothing, and fails if the split is finished or aborted meanwhile. */
+    private MetadataShard.Change whileRunning(ShardOps.Split split) {
+        String key = HandOverPlan.PREFIX + split.shard();
+        Optional<ObjectNode> plan = metadata.get(key);
+        split.checkRuns(plan.map(json -> AdminJson.read(json, HandOverPlan.class)));
+        return new MetadataShard.Change(key, plan, plan);
+    }
+
     /** A change of a shard by which these become members; fails if one of them is removed from the cluster meanwhile. */
     private void changeWith(Collection<Peer> joining, String key, Optional<ObjectNode> before, ObjectNode update) {
+        metadata.replaceAll(changesWith(joining, key, before, update));
+    }
+
+    private List<MetadataShard.Change> changesWith(
+            Collection<Peer> joining, String key, Optional<ObjectNode> before, ObjectNode update) {
         List<MetadataShard.Change> changes = new ArrayList<>();
         changes.add(new MetadataShard.Change(key, before, Optional.of(update)));
         changes.addAll(nodes.joining(joining));
-        metadata.replaceAll(changes);
+        return changes;
     }
 
     private static boolean wasRemoved(ShardRecord record) {

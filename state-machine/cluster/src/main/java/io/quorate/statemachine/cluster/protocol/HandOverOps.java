@@ -18,6 +18,8 @@ public final class HandOverOps {
     // These go to the shard's leader.
     public static final AdminOperation<LogOps.Of, LogState> STATE =
             AdminOperation.read("handOver.state", LogOps.Of.class, LogState.class, AdminOperation.Access.OPERATOR);
+    public static final AdminOperation<Demotion, AdminReplies.Logged> DEMOTE =
+            AdminOperation.change("handOver.demote", Demotion.class, AdminReplies.Logged.class);
     public static final AdminOperation<Inherit, AdminReplies.Logged> INHERIT =
             AdminOperation.change("handOver.inherit", Inherit.class, AdminReplies.Logged.class);
 
@@ -44,6 +46,7 @@ public final class HandOverOps {
      * @param sealed whether its keys went to other shards permanently
      * @param obstacle why it can take no part in a hand-over; the text follows the shard's name
      * @param ownedKeys absent if it owns all
+     * @param ticket the present {@code DemotionTicket}; absent below feature level 10
      */
     public record LogState(
             long lsn,
@@ -56,7 +59,8 @@ public final class HandOverOps {
             long timers,
             long timersDividedAtLsn,
             Optional<String> obstacle,
-            Optional<Bytes> ownedKeys) {
+            Optional<Bytes> ownedKeys,
+            Optional<Bytes> ticket) {
         public OwnedKeys keys() {
             return ownedKeys.map(OwnedKeys::decode).orElse(OwnedKeys.ALL);
         }
@@ -65,6 +69,9 @@ public final class HandOverOps {
             return LogHistory.decode(history);
         }
     }
+
+    /** Demotes a shard, and fails with {@code CHANGED} if the ticket is no longer valid; or cancels the ticket. */
+    public record Demotion(ShardId shard, Bytes ticket, boolean cancels) implements ShardRequest {}
 
     /** Promotes a standby, but only if its log ends with this LSN and history. A stamp in the inheritance says that entries are lost. */
     public record Inherit(ShardId shard, long lsn, Bytes history, Bytes inheritance) implements ShardRequest {}

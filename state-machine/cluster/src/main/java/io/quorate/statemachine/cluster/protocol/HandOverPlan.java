@@ -25,6 +25,9 @@ public record HandOverPlan(
         Optional<String> archives,
         List<LogOps.SlotChange> slots,
         Optional<Arbiter> arbiter) {
+    /** The prefix of its key in the metadata. */
+    public static final String PREFIX = "hand-over/";
+
     /**
      * How far it has come. A compare-and-set from {@code PREPARING} decides between a switchover and its abort. A split
      * is {@code COMMITTED} only if a recovery has lost the promotion of a half.

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveReading;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
@@ -73,7 +74,22 @@ public final class ShardOps {
             @IfSet boolean preloaded,
             @JsonUnwrapped Consensus engine,
             @IfSet boolean dryRun,
-            @IfSet boolean initial) {
+            @IfSet boolean initial,
+            Optional<Split> halfOf) {
+
+        @SuppressWarnings("checkstyle:ParameterNumber")
+        public Create(
+                ShardId shard,
+                String application,
+                boolean standby,
+                Optional<Integer> replicas,
+                List<NodeId> nodes,
+                boolean preloaded,
+                Consensus engine,
+                boolean dryRun,
+                boolean initial) {
+            this(shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, Optional.empty());
+        }
 
         @SuppressWarnings("checkstyle:ParameterNumber")
         public Create(
@@ -113,7 +129,23 @@ public final class ShardOps {
         }
 
         public Create on(List<NodeId> chosen, boolean dry) {
-            return new Create(shard, application, standby, replicas, chosen, preloaded, engine, dry, initial);
+            return new Create(shard, application, standby, replicas, chosen, preloaded, engine, dry, initial, halfOf);
+        }
+
+        /** Returns a request that fails with {@code CHANGED} once this split has ended or is being aborted. */
+        public Create asHalfOf(HandOverPlan plan) {
+            Optional<Split> split = Optional.of(new Split(plan.shard(), plan.id()));
+            return new Create(shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, split);
+        }
+    }
+
+    /** @param plan the id of the shard's {@link HandOverPlan} */
+    public record Split(ShardId shard, UUID plan) {
+        public void checkRuns(Optional<HandOverPlan> stored) {
+            if (stored.filter(it -> it.id().equals(plan) && !it.isDone()).isEmpty()) {
+                throw new AdminException(
+                        "CHANGED", "another command has finished or aborted the split of shard " + shard);
+            }
         }
     }
 

@@ -249,12 +249,22 @@ final class ClusterJudge {
             if (code == Code.HANDOVER_UNFINISHED && serving.get(name) == node && runsOperationOn(node, shard)) {
                 continue;
             }
+            if (lapse.kind().equals(LateDemotion.LAPSE) && isHandingOver(lapse.shard())) {
+                continue;
+            }
             List<NextAction> actions = lapse.actions().isEmpty() ? DefaultActions.of(code, "", shard) : lapse.actions();
             findings.add(new ClusterFinding(code, "", shard, "shard " + shard + ": " + lapse.text(), actions));
         }
         if (serving.get(name) == node) {
             node.findings().stream().map(ClusterFinding::from).forEach(findings::add);
         }
+    }
+
+    private boolean isHandingOver(ShardId shard) {
+        return census.nodes().stream()
+                .flatMap(node -> node.lapses().stream())
+                .anyMatch(lapse ->
+                        lapse.kind().equals("hand-over") && lapse.shard().equals(shard));
     }
 
     private static boolean runsOperationOn(NodeStatus node, String shard) {

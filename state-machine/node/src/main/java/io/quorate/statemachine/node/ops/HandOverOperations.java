@@ -11,6 +11,9 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.DemotionTicket;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.KeysCommand;
@@ -55,7 +58,31 @@ final class HandOverOperations {
                 obstacle,
                 Optional.of(shard.shipping().ownedKeys())
                         .filter(keys -> !keys.isAll())
-                        .map(OwnedKeys::encode));
+                        .map(OwnedKeys::encode),
+                Optional.of(standing.ticket().encode())
+                        .filter(any -> status.versions().featureLevel() >= VersionSupport.OWNERSHIP));
+    }
+
+    static AdminReplies.Logged demote(HostedShard shard, HandOverOps.Demotion request, Duration timeout) {
+        DemotionTicket ticket;
+        try {
+            ticket = DemotionTicket.decode(request.ticket());
+        } catch (CorruptFormatException e) {
+            throw new AdminException("INVALID", e.getMessage(), e);
+        }
+        VersionOperations.checkLeads(shard);
+        StandbyOperations.checkIsNotMetadata(shard);
+        if (!request.cancels()) {
+            StandbyOperations.checkHasNoFiles(shard);
+        }
+        AppendOutcome outcome = shard.shipping()
+                .applyTicket(new DemotionTicket.Command(ticket, request.cancels()), timeout)
+                .join();
+        if (outcome instanceof AppendOutcome.Rejected rejected && rejected.reason() == RejectReason.OTHER_HISTORY) {
+            throw new AdminException("CHANGED", "shard " + request.shard() + " was not demoted: " + rejected.message());
+        }
+        return new AdminReplies.Logged(new Lsn(VersionOperations.committed(
+                outcome, request.cancels() ? "the demotion was cancelled" : "the shard became a standby")));
     }
 
     static HandOverOps.Trims trims(HostedShard shard) {

@@ -221,6 +221,7 @@ public final class NodeOperations implements AdminHandler {
                 (shard, request, timeout) -> StandbyOperations.promote(shard, request, timeout, node.lineage()));
         onShard(LogOps.DEMOTE, StandbyOperations::demote);
         onShard(HandOverOps.STATE, (shard, request, timeout) -> HandOverOperations.state(shard, timeout));
+        onShard(HandOverOps.DEMOTE, HandOverOperations::demote);
         onShard(HandOverOps.INHERIT, HandOverOperations::inherit);
         onShard(HandOverOps.CHANGE_KEYS, HandOverOperations::changeKeys);
         serve(HandOverOps.TRIMS, request -> HandOverOperations.trims(shard(request)));

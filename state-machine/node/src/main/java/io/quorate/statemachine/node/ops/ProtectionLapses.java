@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.recovery.LostPromotion;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
+import io.quorate.statemachine.cluster.verdict.LateDemotion;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -75,7 +76,7 @@ public final class ProtectionLapses {
     public ProtectionLapses(LocalNode node) {
         this.node = node;
         this.ended = new MetadataNotes<>(node, "ended-archive/", EndedArchive.class);
-        this.plans = new MetadataNotes<>(node, "hand-over/", HandOverPlan.class);
+        this.plans = new MetadataNotes<>(node, HandOverPlan.PREFIX, HandOverPlan.class);
     }
 
     public void addTo(NodeOperations operations) {
@@ -163,7 +164,7 @@ public final class ProtectionLapses {
             return lapses;
         }
         if (standing.standby()) {
-            silentPrimary(shard).ifPresent(lapses::add);
+            silentPrimary(shard).or(() -> demotedLate(shard, standing)).ifPresent(lapses::add);
         }
         shard.shipping()
                 .endedArchive()
@@ -216,6 +217,19 @@ public final class ProtectionLapses {
                         .filter(standing ->
                                 silence.isEmpty() && LostPromotion.isPossible(standby.descriptor(), standing.history()))
                         .map(standing -> unpromoted(id, standing)));
+    }
+
+    private static Optional<Lapse> demotedLate(HostedShard shard, Standing standing) {
+        ShardId id = shard.descriptor().shard();
+        return LateDemotion.isPossible(
+                        shard.descriptor(), standing, shard.status().versions().featureLevel())
+                ? Optional.of(new Lapse(
+                        id,
+                        LateDemotion.LAPSE,
+                        "it was demoted and knows of no successor, as can happen after an aborted split or switchover;"
+                                + " unless its standby is to take the writes, run 'quorate standby promote'",
+                        List.of(WAIT, NextAction.INSPECT, giveUp("standby", "promote", id.value()))))
+                : Optional.empty();
     }
 
     private static Lapse unpromoted(ShardId id, Standing standing) {

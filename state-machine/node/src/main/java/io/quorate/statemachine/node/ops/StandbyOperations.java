@@ -50,10 +50,7 @@ final class StandbyOperations {
      */
     static Switchover demote(HostedShard shard, LogOps.Demote request, Duration timeout) {
         VersionOperations.checkLeads(shard);
-        if (shard.descriptor().shard().equals(ShardId.METADATA)) {
-            throw new AdminException(
-                    "REFUSED", "shard meta is the cluster's own; as a standby it would stop all administration");
-        }
+        checkIsNotMetadata(shard);
         Optional<LogHistory> successor =
                 DescriptorJson.parse(() -> request.successor().map(LogHistory::decode));
         checkHasNoFiles(shard);
@@ -66,8 +63,15 @@ final class StandbyOperations {
         return report(shard, lsn, Optional.empty(), Optional.empty());
     }
 
+    static void checkIsNotMetadata(HostedShard shard) {
+        if (shard.descriptor().shard().equals(ShardId.METADATA)) {
+            throw new AdminException(
+                    "REFUSED", "shard meta is the cluster's own; as a standby it would stop all administration");
+        }
+    }
+
     /** One that is published just behind this look is not lost either: a standby that has files follows nobody, and is not split. */
-    private static void checkHasNoFiles(HostedShard shard) {
+    static void checkHasNoFiles(HostedShard shard) {
         UserFiles.warning(UserFiles.of(shard.objects())).ifPresent(warning -> {
             String then = shard.shipping().standing().standby()
                     ? "; docs/standby.md says how to go on with a standby that has files"

@@ -33,6 +33,7 @@ import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.segment.SealedSegment;
+import io.quorate.wal.ship.DemotionTicket;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.Inheritance;
@@ -415,6 +416,20 @@ public final class LogShipping implements ShardShipping {
         return system.objection(VersionSupport.SUCCESSION, "successions")
                 .map(CompletableFuture::<AppendOutcome>completedFuture)
                 .orElseGet(() -> demote(FollowedLog.succession(successor, true), timeout));
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> applyTicket(DemotionTicket.Command command, Duration timeout) {
+        String what = "conditional demotions";
+        if (command.cancels()) {
+            LogRecord record = LogRecord.sessionless(EntryKind.DEMOTE, command.encode());
+            return system.append(record, VersionSupport.OWNERSHIP, what, timeout);
+        }
+        // The log decides. This check only keeps a late demotion from refusing the writes that are queued.
+        return system.objection(VersionSupport.OWNERSHIP, what)
+                .or(() -> appends.isCurrent() ? standing().objectionTo(command.ticket()) : Optional.empty())
+                .map(CompletableFuture::<AppendOutcome>completedFuture)
+                .orElseGet(() -> demote(command.encode(), timeout));
     }
 
     /** What would be logged behind it is refused before: with concern ONE it would be acknowledged, and then not applied. */
