@@ -28,6 +28,9 @@ dataDirectory: ../data/n1
 # Where the HTTP API, the topology page, /metrics, /health and /ready are served; left out, they are not.
 http: 127.0.0.1:7101
 
+# Further names that HTTP accepts in the Host header, such as that of a load balancer.
+# httpHosts: [db.example.org]
+
 # A port for only /health and /ready. It uses the tls section, but never asks for a client certificate.
 # probes: 127.0.0.1:7201
 

@@ -147,7 +147,7 @@ public final class QuorateServer implements AutoCloseable {
                 "http",
                 "serve HTTP",
                 address,
-                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics));
+                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics, settings.httpHosts));
     }
 
     private NodeHttpServer startProbes(ListenAddress address, Optional<TlsMaterial> tls) throws IOException {

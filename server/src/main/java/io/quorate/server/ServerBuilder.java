@@ -2,15 +2,19 @@ package io.quorate.server;
 
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.failover.detector.HealthSettings;
+import io.quorate.server.http.HostNames;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Configures and starts a {@link QuorateServer}. HTTP and failover are off until they are switched on. Nothing is opened before {@link
@@ -23,6 +27,7 @@ public final class ServerBuilder {
     // QuorateServer reads these only while it starts.
     final NodeBuilder node;
     Optional<ListenAddress> http = Optional.empty();
+    Set<String> httpHosts = Set.of();
     Optional<ListenAddress> probes = Optional.empty();
     Optional<Supplier<HealthSettings>> failover = Optional.empty();
     BackupSettings backups = BackupSettings.NONE;
@@ -41,6 +46,16 @@ public final class ServerBuilder {
      */
     public ServerBuilder http(String hostAndPort) {
         this.http = Optional.of(ListenAddress.parse(hostAndPort));
+        return this;
+    }
+
+    /**
+     * Accepts further names in the {@code Host} header, such as that of a load balancer. The node's own names stay accepted.
+     *
+     * @throws IllegalArgumentException if one is not a host name or an IP address without a port
+     */
+    public ServerBuilder httpHosts(List<String> names) {
+        this.httpHosts = names.stream().map(HostNames::check).collect(Collectors.toUnmodifiableSet());
         return this;
     }
 

@@ -9,6 +9,7 @@ import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.cli.yaml.YamlFile;
 import io.quorate.failover.backup.AllowedPlaces;
+import io.quorate.server.http.HostNames;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.tls.TlsException;
@@ -95,6 +96,7 @@ public final class ConfigFile {
                         text -> listen.isPresent()
                                 ? DaemonConfig.requireOther(address.apply(text), listen.get())
                                 : address.apply(text)));
+        List<String> httpHosts = root.list("httpHosts", HostNames::check);
         Optional<ListenAddress> probes = root.optional("probes", orUrl(root, address));
         Preset preset = root.optional("preset", Preset::parse).orElse(Preset.LAN);
         List<Path> applications = root.list("applications", this::path);
@@ -135,6 +137,7 @@ public final class ConfigFile {
                 data.orElseThrow().normalize(),
                 applications,
                 http,
+                httpHosts,
                 probes,
                 preset,
                 tls,

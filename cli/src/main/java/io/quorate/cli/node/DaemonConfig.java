@@ -24,6 +24,7 @@ import java.util.Optional;
  * @param dataDirectory absolute; holds all that it keeps
  * @param applications jars, or directories of jars, with the user's applications
  * @param http where it serves metrics and health, if it does
+ * @param httpHosts further names that HTTP accepts in the {@code Host} header
  * @param probes where it serves health checks to callers without a certificate, if it does
  * @param preset timings and sizes
  * @param tls for every port; without it all of them are on the loopback interface
@@ -54,6 +55,7 @@ public record DaemonConfig(
         Path dataDirectory,
         List<Path> applications,
         Optional<ListenAddress> http,
+        List<String> httpHosts,
         Optional<ListenAddress> probes,
         Preset preset,
         Optional<TlsFiles> tls,

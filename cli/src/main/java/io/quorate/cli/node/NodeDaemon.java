@@ -75,6 +75,7 @@ public final class NodeDaemon implements AutoCloseable {
                 .drainTimeout(config.drain())
                 .metrics(config.metrics());
         config.http().ifPresent(address -> server.http(address.toString()));
+        server.httpHosts(config.httpHosts());
         config.probes().ifPresent(address -> server.probes(address.toString()));
         return server;
     }

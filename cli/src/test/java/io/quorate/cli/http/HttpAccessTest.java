@@ -15,12 +15,16 @@ import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.ShardRoles;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.KeyRanges;
+import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
@@ -135,6 +139,14 @@ class HttpAccessTest {
                 new ClusterAdmin(addresses.subList(0, 1), Optional.of(own), Duration.ofMinutes(1), line -> {})) {
             admin.init(1);
             admin.createShard(new ShardId("orders"), "kv", List.of(), 1);
+            admin.createShard(new ShardId("low"), "kv", List.of(), 1);
+            Route users = new KeyRanges(List.of(
+                    new KeyRanges.Range("", "m", new ShardId("low")),
+                    new KeyRanges.Range("m", "", new ShardId("orders"))));
+            NodeModules.calls(admin)
+                    .onMetadata(
+                            ShardOps.CHANGE_ROUTE,
+                            new ShardOps.Reroute("users", false, Optional.empty(), Optional.of(users), List.of()));
             admin.changeSlot(
                     new ShardId("orders"),
                     new SlotCommand(
@@ -333,6 +345,47 @@ class HttpAccessTest {
                             .build());
             TABLE.lines().filter(row -> !row.startsWith("anyone")).forEach(row -> checkShards(role, row.split(" ")));
         }
+    }
+
+    @Test
+    void aRouteNeedsTheRoleOnEachShardThatARequestReaches() {
+        for (AccessRole role : List.of(AccessRole.READER, AccessRole.WRITER)) {
+            server.node()
+                    .access()
+                    .update(AccessPolicy.builder()
+                            .certificate("n1", AccessRole.NODE)
+                            .certificateOnShards("ann", new ShardRoles(Map.of("low", role)))
+                            .build());
+            for (String key : List.of("a", "z")) {
+                int write = key.equals("a") && role == AccessRole.WRITER ? 200 : 403;
+                int read = key.equals("a") ? 200 : 403;
+                withCertificate.put("shards/users/keys/" + key, "").expect(write);
+                withCertificate
+                        .post("shards/users/transactions", "{'writes':[{'key':'" + key + "','value':''}]}")
+                        .expect(write);
+                withCertificate.delete("shards/users/keys/" + key).expect(write);
+                withCertificate.get("shards/users/keys/" + key).expect(read == 200 ? 404 : 403);
+                withCertificate.get("shards/users/keys?prefix=" + key).expect(read);
+                withCertificate
+                        .get("shards/users/changes?limit=0&prefix=" + key)
+                        .expect(read);
+            }
+            withCertificate.get("shards/users/keys?limit=1").expect(403, "orders");
+            withCertificate.get("shards/users/changes?limit=0").expect(403, "orders");
+            withCertificate
+                    .post(
+                            "shards/users/transactions",
+                            "{'writes':[{'key':'a','value':''}],'conditions':[{'key':'z','exists':true}]}")
+                    .expect(403);
+            withCertificate.get("shards/absent/keys").expect(403);
+        }
+        server.node()
+                .access()
+                .update(AccessPolicy.builder()
+                        .certificate("n1", AccessRole.NODE)
+                        .certificateOnShards("ann", new ShardRoles(Map.of("users", AccessRole.WRITER)))
+                        .build());
+        withCertificate.get("shards/users/keys/a").expect(403, "low");
     }
 
     /** The shard 'mine' does not exist, so an admitted request changes nothing. */

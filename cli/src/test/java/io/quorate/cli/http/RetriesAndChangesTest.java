@@ -25,8 +25,11 @@ import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -210,6 +213,96 @@ class RetriesAndChangesTest {
         keyed("1").put("shards/carts/keys/a", "1").expect(400, "no idempotency keys");
         api.get("shards/carts/changes").expect(409, "gossip");
         assertThat(quorate(3, "kv watch carts")).contains("gossip");
+    }
+
+    @Test
+    void aClientOfARouteLosesAndDoublesNoWriteInASplit() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("people.yaml"),
+                "shards: {all: {voters: [n1]}}\nroutes: {people: {ranges: [{to: zz, shard: all}]}}\n");
+        quorate(0, "topology apply " + file + " --yes");
+        String route = "shards/people/";
+        String both = "{'writes':[{'key':'b','value':'1'},{'key':'y','value':'1'}]}";
+        ApiCaller.Exchange first =
+                keyed("both").post(route + "transactions", both).expect(200);
+        String tag = api.get(route + "keys/y").expect(200, "1").header("ETag");
+        String start = position("people");
+        List<String> written = new ArrayList<>();
+        try (EventReader events = new EventReader(api, route + "changes")) {
+            CompletableFuture<String> split = CompletableFuture.supplyAsync(
+                    () -> quorate(0, "shards split all --at m --into a-l,m-z --yes"), task -> new Thread(task).start());
+            while (!split.isDone()) {
+                String key = (written.size() % 2 == 0 ? "a" : "z") + written.size();
+                // A write that was applied twice would fail its condition.
+                String token = api.with("If-None-Match", "*")
+                        .put(route + "keys/" + key, "v")
+                        .expect(200)
+                        .at("/token");
+                api.get(route + "keys/" + key + "?after=" + token).expect(200);
+                written.add(key);
+            }
+            split.join();
+            List<String> seen = new ArrayList<>();
+            EventReader.Event event = events.next();
+            for (; !event.name().equals("end"); event = events.next()) {
+                event.data()
+                        .path("changes")
+                        .forEach(change -> seen.add(change.path("key").asText()));
+            }
+            assertThat(event.data().path("status").asInt()).as("%s", event).isEqualTo(410);
+            assertThat(seen).isNotEmpty().isEqualTo(written.subList(0, seen.size()));
+        }
+        api.get(route + "changes?after=" + start).expect(410, "SHARD_REPLACED");
+        written.addAll(List.of("b", "y"));
+        assertThat(keysOf(route)).isEqualTo(written.stream().sorted().toList());
+        keyed("both").post(route + "transactions", both).expect(200, first.text());
+        keyed("new").post(route + "transactions", both).expect(409, "CROSS_SHARD");
+        api.post(route + "transactions", both).expect(409, "[a-l, m-z]");
+        api.get(route + "keys/y?after=" + first.at("/token")).expect(200);
+        api.with("If-Match", tag).put(route + "keys/y", "2").expect(200);
+        api.put(route + "keys/zzz", "").expect(409, "UNROUTED_KEY");
+        checkBothHalves(route);
+    }
+
+    private static List<String> keysOf(String route) {
+        List<String> keys = new ArrayList<>();
+        String cursor = "";
+        do {
+            ApiCaller.Exchange page =
+                    api.get(route + "keys?limit=50&cursor=" + cursor).expect(200);
+            page.json()
+                    .path("entries")
+                    .forEach(entry -> keys.add(Bytes.wrap(Base64.getUrlDecoder()
+                                    .decode(entry.path("key").asText()))
+                            .utf8()));
+            cursor = page.at("/next");
+        } while (!cursor.isEmpty());
+        return keys;
+    }
+
+    private static void checkBothHalves(String route) {
+        String id = position("people");
+        api.put(route + "keys/c", "1").expect(200);
+        api.delete(route + "keys/y").expect(200);
+        List<String> seen = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            try (EventReader events = new EventReader(api.with("Last-Event-ID", id), route + "changes?limit=1")) {
+                EventReader.Event event = events.nextNamed("message");
+                seen.add(event.changes());
+                id = event.id();
+            }
+        }
+        assertThat(seen).containsExactlyInAnyOrder("put c 1", "delete y");
+        try (EventReader events = new EventReader(api.with("Last-Event-ID", id), route + "changes")) {
+            for (String key : List.of("d", "x", "e")) {
+                api.put(route + "keys/" + key, "1").expect(200);
+                assertThat(events.nextChanges()).isEqualTo("put " + key + " 1");
+            }
+        }
+        // The key in these tokens is "c". Only its own shard can tell that it never had that revision.
+        api.get(route + "keys/c?after=99999999~Yw").expect(410, "OTHER_HISTORY");
+        api.get(route + "keys/x?after=99999999~Yw").expect(200);
+        api.get(route + "changes?slot=feed").expect(400, "one shard");
     }
 
     @Test

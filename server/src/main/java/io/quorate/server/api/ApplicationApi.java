@@ -56,7 +56,7 @@ final class ApplicationApi {
     }
 
     static CompletableFuture<HttpReply> query(ShardTarget shard, HttpCall call) {
-        if (shard.isGossip() && !DataOptions.gossipToken(call).equals(SessionToken.NONE)) {
+        if (shard.isGossip() && !DataOptions.gossipToken(shard, call).equals(SessionToken.NONE)) {
             throw HttpProblem.invalid("a gossip shard takes 'after' only under /keys and /items");
         }
         ReadConsistency consistency = shard.isGossip() ? ReadConsistency.EVENTUAL : DataOptions.consistency(call);

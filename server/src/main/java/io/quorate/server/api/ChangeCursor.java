@@ -4,6 +4,8 @@ import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.wal.log.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 
 /**
  * How far one watcher has been served, down to the byte within an event. It holds no page, so a watcher that stalls in the middle of a
@@ -12,47 +14,51 @@ import java.util.List;
 final class ChangeCursor {
     static final int CHUNK_BYTES = 16 << 10;
 
-    private final Bytes prefix;
+    private final Predicate<Bytes> keys;
     private ChangePosition position;
-    private long remaining;
+    private long events;
 
     /** The bytes of the next event that were taken. */
     private long offset;
 
-    /** @param limit the number of events after which it is done */
-    ChangeCursor(ChangePosition position, Bytes prefix, long limit) {
+    ChangeCursor(ChangePosition position, Predicate<Bytes> keys) {
         this.position = position;
-        this.prefix = prefix;
-        this.remaining = limit;
+        this.keys = keys;
     }
 
     ChangePosition position() {
         return position;
     }
 
-    boolean isDone() {
-        return remaining == 0;
+    /** Returns the number of events that were taken whole. */
+    long events() {
+        return events;
     }
 
     boolean isBetweenEvents() {
         return offset == 0;
     }
 
-    /** Adds to a chunk from a page that continues the position, and returns true if it reached the page's end. */
-    boolean take(ChangePage page, ByteArrayOutputStream chunk) {
+    /**
+     * Adds to a chunk from a page that continues the position, and returns true if it reached the page's end.
+     *
+     * @param limit the value of {@link #events} at which it stops
+     * @param id gives the id of the event at a position
+     */
+    boolean take(ChangePage page, ByteArrayOutputStream chunk, long limit, Function<ChangePosition, String> id) {
         if (page.after().compareTo(position) > 0 || page.end().compareTo(position) < 0) {
             throw new IllegalStateException(
                     "the page from " + page.after() + " to " + page.end() + " does not continue " + position);
         }
         for (ChangePage.Event event : page.events()) {
             if (event.lsn().compareTo(position.lsn()) > 0) {
-                List<Bytes> pieces = event.pieces(prefix);
-                if (isDone() || !copy(pieces, chunk)) {
+                List<Bytes> pieces = event.pieces(keys, () -> id.apply(position.at(event.lsn())));
+                if (events == limit || !copy(pieces, chunk)) {
                     return false;
                 }
                 offset = 0;
                 position = position.at(event.lsn());
-                remaining -= pieces.isEmpty() ? 0 : 1;
+                events += pieces.isEmpty() ? 0 : 1;
             }
         }
         position = page.end();

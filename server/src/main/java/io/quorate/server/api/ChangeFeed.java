@@ -40,6 +40,8 @@ final class ChangeFeed {
     /** The furthest position that was read. Written under this object's lock. */
     private volatile Optional<ChangePosition> head = Optional.empty();
 
+    private volatile long answeredNanos = System.nanoTime();
+
     private record Read(Optional<ChangePosition> after, boolean waits) {}
 
     /** @param cachedListener is told of each page that stays until it is {@linkplain #evict evicted} */
@@ -71,6 +73,11 @@ final class ChangeFeed {
         return Optional.ofNullable(pages.higherEntry(position))
                 .map(Map.Entry::getValue)
                 .filter(page -> page.after().compareTo(position) <= 0);
+    }
+
+    /** Returns when the shard last answered a read. */
+    long answeredNanos() {
+        return answeredNanos;
     }
 
     void evict(ChangePage page) {
@@ -128,6 +135,7 @@ final class ChangeFeed {
     }
 
     private synchronized void reached(ChangePosition end) {
+        answeredNanos = System.nanoTime();
         head = head.filter(known -> known.group().equals(end.group()) && known.compareTo(end) > 0)
                 .or(() -> Optional.of(end));
     }

@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.server.http.EventText;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.node.ChangeReader;
 import io.quorate.statemachine.subscribe.KeyChange;
@@ -11,6 +12,8 @@ import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * The changes between two positions as the text of server-sent events, which all watchers share. An entry always has the same text,
@@ -24,19 +27,21 @@ record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) 
 
     record Change(Bytes key, Bytes json) {}
 
-    /** The id is in the tail, because some clients resume from an id even if its event broke off. */
-    record Event(Lsn lsn, Bytes head, List<Change> changes, Bytes tail) {
-        /** Returns the text for a watcher of a prefix, in pieces; none if no key matches. */
-        List<Bytes> pieces(Bytes prefix) {
+    record Event(Lsn lsn, Bytes head, List<Change> changes) {
+        /**
+         * Returns the text for a watcher of some keys, in pieces; none if no key matches. The id is in the last piece, because some
+         * clients resume from an id even if its event broke off.
+         */
+        List<Bytes> pieces(Predicate<Bytes> keys, Supplier<String> id) {
             List<Bytes> pieces = new ArrayList<>();
             for (Change change : changes) {
-                if (change.key().startsWith(prefix)) {
+                if (keys.test(change.key())) {
                     pieces.add(pieces.isEmpty() ? head : COMMA);
                     pieces.add(change.json());
                 }
             }
             if (!pieces.isEmpty()) {
-                pieces.add(tail);
+                pieces.add(Bytes.utf8("]}\nid: " + id.get() + "\n\n"));
             }
             return pieces;
         }
@@ -49,8 +54,7 @@ record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) 
             events.add(new Event(
                     entry.lsn(),
                     Bytes.utf8(head),
-                    isKv ? KeyChange.of(entry).stream().map(ChangePage::ofKey).toList() : List.of(ofCommand(entry)),
-                    Bytes.utf8("]}\nid: " + after.at(entry.lsn()) + "\n\n")));
+                    isKv ? KeyChange.of(entry).stream().map(ChangePage::ofKey).toList() : List.of(ofCommand(entry))));
         }
         return new ChangePage(after, read.end(), events);
     }
@@ -61,13 +65,17 @@ record ChangePage(ChangePosition after, ChangePosition end, List<Event> events) 
                 .put("type", change.type().name().toLowerCase(Locale.ROOT));
         put(json, "key", change.key());
         change.value().ifPresent(value -> put(json, "value", value));
-        return new Change(change.key().compact(), Bytes.utf8(json.toString()));
+        return new Change(change.key().compact(), text(json));
     }
 
     private static Change ofCommand(LogEntry entry) {
         ObjectNode json = JsonNodeFactory.instance.objectNode().put("type", "entry");
         put(json, "value", entry.payload());
-        return new Change(Bytes.EMPTY, Bytes.utf8(json.toString()));
+        return new Change(Bytes.EMPTY, text(json));
+    }
+
+    private static Bytes text(ObjectNode json) {
+        return Bytes.utf8(EventText.oneLine(json.toString()));
     }
 
     private static void put(ObjectNode json, String name, Bytes bytes) {

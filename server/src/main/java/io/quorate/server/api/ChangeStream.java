@@ -1,100 +1,145 @@
 package io.quorate.server.api;
 
-import io.quorate.server.http.HttpCall;
+import io.quorate.server.http.EventText;
 import io.quorate.server.http.HttpProblem;
-import io.quorate.server.http.HttpReply;
 import io.quorate.server.http.HttpStream;
-import io.quorate.statemachine.access.AccessRole;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.node.ChangePosition;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.io.ByteArrayOutputStream;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends a shard's changes to one watcher as server-sent events. It asks for more only when the socket has taken the last chunk, so its
- * steps never overlap, and it holds no thread between them.
+ * Sends the changes of one shard, or of a route's shards, to one watcher as server-sent events. It asks for more only when the socket has
+ * taken the last chunk, so its steps never overlap, and it holds no thread between them.
  */
 final class ChangeStream {
-    static final Set<String> PARAMETERS = Set.of("after", "prefix", "encoding", "slot", "limit");
+    /** Joins the positions of several shards into one id. */
+    static final String ID_SEPARATOR = "_";
 
     private static final Logger log = LoggerFactory.getLogger(ChangeStream.class);
+    private static final long RETRY_MILLIS = 100;
     private static final long HEARTBEAT_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /** The stream outlasts elections, but then ends, because another node may be able to reach the shard. */
-    private static final long OUTAGE_NANOS = Duration.ofSeconds(30).toNanos();
+    /**
+     * An idle shard confirms its position with a majority after each long poll. Without that, the stream outlasts an election but then
+     * ends, because another node may be able to reach the shard.
+     */
+    private static final Duration OUTAGE = Duration.ofSeconds(9);
 
-    private final ChangeFeed feed;
-    private final ChangeCursor cursor;
+    /** One shard of a stream. */
+    static final class Source {
+        private final ShardId shard;
+        private final boolean routed;
+        private final ChangeFeed feed;
+        private final ChangeCursor cursor;
+
+        /** The reference is soft, so that a watcher that stalls pins no page. */
+        private Optional<CompletableFuture<SoftReference<ChangePage>>> read = Optional.empty();
+
+        /** When it first asked for the page that it has not got yet. */
+        private OptionalLong askedNanos = OptionalLong.empty();
+
+        Source(ShardId shard, boolean routed, ChangeFeed feed, ChangeCursor cursor) {
+            this.shard = shard;
+            this.routed = routed;
+            this.feed = feed;
+            this.cursor = cursor;
+        }
+
+        private CompletableFuture<SoftReference<ChangePage>> ask() {
+            if (read.isEmpty()) {
+                askedNanos = OptionalLong.of(askedNanos.orElseGet(System::nanoTime));
+                read = Optional.of(feed.after(cursor.position()).thenApply(SoftReference::new));
+            }
+            return read.orElseThrow();
+        }
+
+        /** A read may also wait for those of other watchers, whose answers show that the shard can be reached. */
+        private long nanosUntilOutage() {
+            long now = System.nanoTime();
+            return OUTAGE.toNanos() - Math.min(now - askedNanos.orElse(now), now - feed.answeredNanos());
+        }
+
+        /** Returns the page that has arrived, if any, and throws if the stream must end. */
+        private Optional<ChangePage> poll() {
+            CompletableFuture<SoftReference<ChangePage>> answer = ask();
+            if (answer.isDone()) {
+                read = Optional.empty();
+                try {
+                    Optional<ChangePage> page =
+                            Optional.ofNullable(answer.join().get());
+                    askedNanos = page.isPresent() ? OptionalLong.empty() : askedNanos;
+                    return page;
+                } catch (CompletionException e) {
+                    tolerate(e);
+                }
+            }
+            if (nanosUntilOutage() <= 0) {
+                throw new HttpProblem(
+                        503,
+                        "NO_ANSWER",
+                        "this node has not reached a majority of shard " + shard + " for " + OUTAGE.toSeconds()
+                                + " s; resume at another node");
+            }
+            return Optional.empty();
+        }
+
+        /** A shard in a route is a standby while a split is undecided. The watcher waits to learn whether it must start over. */
+        private void tolerate(CompletionException failure) {
+            if (!(failure.getCause() instanceof AdminException named
+                    && (Attempts.mayPass(named)
+                            || routed && named.error().equals("STANDBY") && nanosUntilOutage() > 0))) {
+                throw failure;
+            }
+            read = Optional.of(new CompletableFuture<SoftReference<ChangePage>>()
+                    .completeOnTimeout(new SoftReference<>(null), RETRY_MILLIS, TimeUnit.MILLISECONDS));
+        }
+    }
+
+    private final List<Source> sources;
     private final HttpStream out;
-    private final Runnable authorize;
+    private final Runnable check;
     private final Executor executor;
-    private long sentNanos;
-    private long readNanos = System.nanoTime();
 
-    private ChangeStream(ChangeFeed feed, ChangeCursor cursor, HttpStream out, Runnable authorize, Executor executor) {
-        this.feed = feed;
-        this.cursor = cursor;
+    /** The number of events after which it ends. */
+    private long remaining;
+
+    /** The source that was served last. While its event is incomplete, no other is served. */
+    private int turn;
+
+    private long sentNanos;
+
+    /** @param check runs before each step, and throws if the stream may not go on */
+    ChangeStream(List<Source> sources, long limit, HttpStream out, Runnable check, Executor executor) {
+        this.sources = List.copyOf(sources);
+        this.remaining = limit;
         this.out = out;
-        this.authorize = authorize;
+        this.check = check;
         this.executor = executor;
     }
 
-    static CompletableFuture<HttpReply> open(ShardTarget shard, HttpCall call) {
-        if (shard.isGossip()) {
-            throw new HttpProblem(
-                    409,
-                    "WRONG_ENGINE",
-                    "shard " + shard.id() + " is a gossip shard, whose writes have no order to follow");
-        }
-        Bytes prefix = ByteEncoding.key(call, "prefix");
-        if (!prefix.isEmpty()) {
-            shard.requireKv();
-        }
-        long limit = call.number("limit", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
-        // A client that reconnects repeats its URL, so the header is the newer position.
-        Optional<ChangePosition> after = HttpProblem.validated(() -> call.header("Last-Event-ID")
-                .filter(id -> !id.isEmpty())
-                .or(() -> call.text("after"))
-                .map(ChangePosition::parse));
-        AccessRole role = LogOps.CHANGES.role(shard.id().value());
-        ChangeFeeds feeds = shard.cluster().changes();
-        return CompletableFuture.supplyAsync(() -> feeds.join(shard.descriptor(), call.text("slot")), call.executor())
-                .thenCompose(feed -> feed.open(after, prefix)
-                        .handleAsync(
-                                (start, failure) -> {
-                                    if (failure != null) {
-                                        feeds.leave(feed);
-                                        throw problem(failure);
-                                    }
-                                    return HttpReply.stream("text/event-stream; charset=utf-8", out -> {
-                                        out.closed().thenRun(() -> feeds.leave(feed));
-                                        ChangeStream stream = new ChangeStream(
-                                                feed,
-                                                new ChangeCursor(start, prefix, limit),
-                                                out,
-                                                () -> call.reauthorize(role),
-                                                feeds.senders());
-                                        stream.send(stream.position());
-                                    });
-                                },
-                                call.executor()));
+    void start() {
+        send(position());
     }
 
-    private static HttpProblem problem(Throwable failure) {
+    static HttpProblem problem(Throwable failure) {
         Throwable cause = Completions.cause(failure);
         if (cause instanceof AdminException named) {
             return ApiErrors.of(named, false);
@@ -112,10 +157,25 @@ final class ChangeStream {
         return new HttpProblem(500, "INTERNAL", "the stream failed; see the node's log");
     }
 
+    /** Returns the id of the stream when one source has reached a position. */
+    private String id(Source moved, ChangePosition position) {
+        return sources.size() == 1
+                ? position.toString()
+                : sources.stream()
+                        .map(source -> (source == moved ? position : source.cursor.position()).toString())
+                        .collect(Collectors.joining(ID_SEPARATOR));
+    }
+
     /** This event keeps the id of a watcher current while none of its keys change. */
     private Bytes position() {
-        return Bytes.utf8("event: position\nid: " + cursor.position() + "\ndata: {\"version\":"
-                + cursor.position().lsn() + "}\n\n");
+        Source source = sources.get(turn);
+        ChangePosition position = source.cursor.position();
+        return Bytes.utf8(
+                "event: position\nid: " + id(source, position) + "\ndata: {\"version\":" + position.lsn() + "}\n\n");
+    }
+
+    private boolean isBetweenEvents() {
+        return sources.get(turn).cursor.isBetweenEvents();
     }
 
     private void send(Bytes chunk) {
@@ -124,19 +184,16 @@ final class ChangeStream {
     }
 
     private void read() {
-        if (cursor.isDone()) {
+        if (remaining == 0) {
             out.close();
             return;
         }
-        feed.after(cursor.position())
-                .copy()
-                .orTimeout(HEARTBEAT_NANOS, TimeUnit.NANOSECONDS)
-                .handleAsync(
-                        (page, failure) -> {
-                            authorize.run();
-                            return failure == null ? chunk(page) : tolerate(failure);
-                        },
-                        executor)
+        List<Source> wanted = isBetweenEvents() ? sources : List.of(sources.get(turn));
+        CompletableFuture<?>[] reads = wanted.stream().map(Source::ask).toArray(CompletableFuture<?>[]::new);
+        long waitNanos = wanted.stream().mapToLong(Source::nanosUntilOutage).reduce(HEARTBEAT_NANOS, Math::min);
+        CompletableFuture.anyOf(reads)
+                .orTimeout(Math.max(0, waitNanos), TimeUnit.NANOSECONDS)
+                .handleAsync((any, seenByPoll) -> chunk(), executor)
                 .thenAcceptAsync(this::deliver, executor)
                 .exceptionally(failure -> {
                     end(problem(failure));
@@ -144,29 +201,30 @@ final class ChangeStream {
                 });
     }
 
-    private Bytes chunk(ChangePage first) {
-        readNanos = System.nanoTime();
+    /** Serves the sources in turn, so that a busy shard hides neither the changes nor the failure of another. */
+    private Bytes chunk() {
+        check.run();
         ByteArrayOutputStream chunk = new ByteArrayOutputStream();
-        Optional<ChangePage> page = Optional.of(first);
-        while (page.isPresent() && cursor.take(page.get(), chunk)) {
-            page = feed.cached(cursor.position());
+        for (int i = 0; i < sources.size() && chunk.size() == 0; i++) {
+            if (isBetweenEvents()) {
+                turn = (turn + 1) % sources.size();
+            }
+            Source source = sources.get(turn);
+            ChangeCursor cursor = source.cursor;
+            long before = cursor.events();
+            Optional<ChangePage> page = source.poll();
+            while (page.isPresent() && cursor.take(page.get(), chunk, before + remaining, at -> id(source, at))) {
+                page = source.feed.cached(cursor.position());
+            }
+            remaining -= cursor.events() - before;
         }
         return Bytes.wrap(chunk.toByteArray());
-    }
-
-    private Bytes tolerate(Throwable failure) {
-        Throwable cause = Completions.cause(failure);
-        boolean passes = cause instanceof AdminException named && Attempts.mayPass(named);
-        if (cause instanceof TimeoutException || passes && System.nanoTime() - readNanos < OUTAGE_NANOS) {
-            return Bytes.EMPTY;
-        }
-        throw problem(cause);
     }
 
     private void deliver(Bytes chunk) {
         if (!chunk.isEmpty()) {
             send(chunk);
-        } else if (cursor.isBetweenEvents() && System.nanoTime() - sentNanos >= HEARTBEAT_NANOS) {
+        } else if (isBetweenEvents() && System.nanoTime() - sentNanos >= HEARTBEAT_NANOS) {
             send(position());
         } else {
             read();
@@ -175,8 +233,8 @@ final class ChangeStream {
 
     /** A client discards an event that breaks off, and learns the reason when it reconnects. */
     private void end(HttpProblem problem) {
-        if (cursor.isBetweenEvents()) {
-            out.write(Bytes.utf8("event: end\ndata: " + problem.line() + "\n"));
+        if (isBetweenEvents()) {
+            out.write(Bytes.utf8(EventText.end(problem)));
         }
         out.close();
     }

@@ -20,6 +20,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.io.IOException;
@@ -30,6 +31,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The route table of the cluster API. It is a module of the node: while the node does not serve, its routes answer 503. Thread-safe. */
@@ -54,6 +57,11 @@ public final class ClusterApi implements NodeModule {
         CompletableFuture<HttpReply> answer(ShardTarget shard, HttpCall call);
     }
 
+    /** The same operation through a route of keys. It reads the request once, however often that is tried. */
+    private interface RouteOperation {
+        RoutedCall.Attempt prepare(HttpCall call);
+    }
+
     public List<HttpRoute> routes() {
         return Stream.concat(dataRoutes().stream(), Stream.concat(clusterRoutes().stream(), operationRoutes().stream()))
                 .toList();
@@ -76,20 +84,24 @@ public final class ClusterApi implements NodeModule {
 
     private List<HttpRoute> dataRoutes() {
         return List.of(
-                read("GET", KEY, KeyApi.READ_PARAMETERS, KeyApi::get),
-                write("PUT", KEY, KeyApi.PUT_PARAMETERS, KeyApi::put),
-                write("DELETE", KEY, KeyApi.DELETE_PARAMETERS, KeyApi::delete),
-                read("GET", "shards/{shard}/keys", KeyApi.LIST_PARAMETERS, KeyApi::list),
+                routable(read("GET", KEY, KeyApi.READ_PARAMETERS, KeyApi::get), byKey(KeyApi::get)),
+                routable(write("PUT", KEY, KeyApi.PUT_PARAMETERS, KeyApi::put), byKey(keyed(KeyApi::put))),
+                routable(write("DELETE", KEY, KeyApi.DELETE_PARAMETERS, KeyApi::delete), byKey(keyed(KeyApi::delete))),
+                routable(read("GET", "shards/{shard}/keys", KeyApi.LIST_PARAMETERS, KeyApi::list), KeyApi::listRoute),
                 write("POST", "shards/{shard}/entries", ApplicationApi.APPEND_PARAMETERS, ApplicationApi::append),
                 read("POST", "shards/{shard}/query", ApplicationApi.QUERY_PARAMETERS, ApplicationApi::query),
-                write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
-                data(
-                        "GET",
-                        "shards/{shard}/changes",
-                        AccessRole.READER,
-                        Lane.STREAMS,
-                        ChangeStream.PARAMETERS,
-                        ChangeStream::open),
+                routable(
+                        write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
+                        TransactionApi::ofRoute),
+                routable(
+                        data(
+                                "GET",
+                                "shards/{shard}/changes",
+                                AccessRole.READER,
+                                Lane.STREAMS,
+                                ChangeRequest.PARAMETERS,
+                                ChangeRequest::ofShard),
+                        ChangeRequest::ofRoute),
                 read("GET", "shards/{shard}/items", ItemApi.LIST_PARAMETERS, ItemApi::list),
                 read("GET", ITEM, ItemApi.READ_PARAMETERS, ItemApi::get),
                 // Only gossip shards have items, and they store no idempotency keys.
@@ -182,20 +194,66 @@ public final class ClusterApi implements NodeModule {
 
     /** The operation gets a client that carries the request's idempotency key, so it cannot write without it. */
     private HttpRoute write(String method, String path, Set<String> parameters, DataOperation operation) {
-        DataOperation keyed = (shard, call) -> operation.answer(shard.withKeyOf(call), call);
-        return data(method, path, AccessRole.WRITER, Lane.KEYS, parameters, keyed)
+        return data(method, path, AccessRole.WRITER, Lane.KEYS, parameters, keyed(operation))
                 .honouringIdempotencyKey();
+    }
+
+    private static DataOperation keyed(DataOperation operation) {
+        return (shard, call) -> operation.answer(shard.withKeyOf(call), call);
+    }
+
+    private static RouteOperation byKey(DataOperation operation) {
+        return call -> {
+            Bytes key = ByteEncoding.key(call, "key");
+            return routed -> routed.reach(routed.shardOf(key)).thenCompose(shard -> operation.answer(shard, call));
+        };
+    }
+
+    /** Lets the path name a route of keys. The guard has admitted a role on any shard, so each branch checks the shards that it reaches. */
+    private HttpRoute routable(HttpRoute direct, RouteOperation operation) {
+        AccessRole role = direct.role().orElseThrow();
+        return direct.withAction(call -> gatewayAsync(call).thenCompose(cluster -> {
+            ShardId name = ApiInput.shard(call);
+            return cluster.route(name)
+                    .handle((route, failure) -> {
+                        if (failure == null && route.isPresent()) {
+                            RoutedCall routed = new RoutedCall(cluster, call, role, name, route.get());
+                            return decoding(call, () -> routed.run(operation.prepare(call)));
+                        }
+                        if (failure == null
+                                || ApiErrors.translate(failure) instanceof HttpProblem unknown
+                                        && unknown.status() == 404) {
+                            call.require(role);
+                        }
+                        return failure == null
+                                ? answer(direct, call)
+                                : CompletableFuture.<HttpReply>failedFuture(ApiErrors.translate(failure));
+                    })
+                    .thenCompose(Function.identity());
+        }));
+    }
+
+    private static CompletableFuture<HttpReply> answer(HttpRoute route, HttpCall call) {
+        try {
+            return route.action().answer(call);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Runs an operation that decodes the body, which has to wait for its turn if that is large. */
+    private CompletableFuture<HttpReply> decoding(HttpCall call, Supplier<CompletableFuture<HttpReply>> operation) {
+        return call.body().length() <= BodyDecoders.LARGE_BYTES
+                ? operation.get()
+                : CompletableFuture.completedFuture(call)
+                        .thenComposeAsync(large -> operation.get(), decoders.on(call.executor()));
     }
 
     private HttpRoute data(
             String method, String path, AccessRole role, Lane lane, Set<String> parameters, DataOperation operation) {
         return HttpRoute.async(method, PREFIX + path, Optional.of(role), lane, parameters, call -> gatewayAsync(call)
                 .thenCompose(cluster -> cluster.target(call))
-                .thenCompose(shard -> call.body().length() <= BodyDecoders.LARGE_BYTES
-                        ? operation.answer(shard, call)
-                        : CompletableFuture.completedFuture(call)
-                                .thenComposeAsync(
-                                        large -> operation.answer(shard, large), decoders.on(call.executor())))
+                .thenCompose(shard -> decoding(call, () -> operation.answer(shard, call)))
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ApiErrors.translate(failure))));
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.failover.procedure.OperationFailure;
 import io.quorate.server.api.ApiViews.TopologyView;
 import io.quorate.server.http.HttpCall;
@@ -10,15 +11,21 @@ import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.route.RouteJson;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadConsistency;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,6 +54,7 @@ final class ClusterGateway implements AutoCloseable {
     private final ModuleContext node;
     private final TopologySurvey survey;
     private final ChangeFeeds changes;
+    private final RouteTable routes = new RouteTable(this::readRoute, System::nanoTime);
     private final RemoteShards remote = new RemoteShards(this::lookUp, System::nanoTime);
     private final ExecutorService lookups;
     /** The handles of the newest client. Changed only under this object's lock. */
@@ -128,12 +136,63 @@ final class ClusterGateway implements AutoCloseable {
         if (id.equals(ShardId.METADATA)) {
             call.require(AccessRole.OPERATOR);
         }
+        return target(id, call);
+    }
+
+    /** Finds a shard on which the caller's role was checked. */
+    CompletableFuture<ShardTarget> target(ShardId id, HttpCall call) {
+        return target(id, call.executor());
+    }
+
+    private CompletableFuture<ShardTarget> target(ShardId id, Executor executor) {
         return describe(id).thenCompose(shard -> {
             ShardTarget known = targets.get(id);
             return known != null && known.descriptor().equals(shard)
                     ? CompletableFuture.completedFuture(known)
-                    : CompletableFuture.supplyAsync(() -> connect(shard), call.executor());
+                    : CompletableFuture.supplyAsync(() -> connect(shard), executor);
         });
+    }
+
+    RouteTable routes() {
+        return routes;
+    }
+
+    /** Returns the route of a name, or nothing if a shard has that name. It fails with status 404 if neither has. */
+    CompletableFuture<Optional<Route>> route(ShardId name) {
+        if (node.shards().find(name).isPresent()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return routes.recent(name)
+                .thenCompose(known -> known.isPresent()
+                        ? CompletableFuture.completedFuture(known)
+                        : remote.find(name)
+                                .thenApply(shard -> Optional.<Route>empty())
+                                .exceptionallyCompose(failure -> routeInstead(name, failure)));
+    }
+
+    private CompletableFuture<Optional<Route>> routeInstead(ShardId name, Throwable failure) {
+        return Completions.cause(failure) instanceof HttpProblem unknown && unknown.status() == 404
+                ? routes.fresh(name).thenApply(found -> Optional.of(found.orElseThrow(() -> unknown)))
+                : CompletableFuture.failedFuture(failure);
+    }
+
+    private CompletableFuture<Optional<Route>> readRoute(ShardId name) {
+        return target(ShardId.METADATA, this::runLookup)
+                .thenCompose(metadata -> KvClient.of(metadata.client())
+                        .withConsistency(ReadConsistency.LINEARIZABLE)
+                        .getAsync(Bytes.utf8(RouteJson.PREFIX + name.value())))
+                .thenApply(found -> found.flatMap(
+                        entry -> RouteJson.find(ApiJson.decode(entry.value(), JsonNode.class, ApiJson.DATA_MAPPER))));
+    }
+
+    private void runLookup(Runnable task) {
+        try {
+            lookups.execute(task);
+        } catch (RejectedExecutionException e) {
+            throw lookups.isShutdown()
+                    ? notServing()
+                    : new HttpProblem(503, "BUSY", "the node is already looking for " + MAX_LOOKUPS + " shards");
+        }
     }
 
     CompletableFuture<ShardDescriptor> describe(ShardId shard) {
@@ -145,18 +204,15 @@ final class ClusterGateway implements AutoCloseable {
 
     private CompletableFuture<ShardDescriptor> lookUp(ShardId shard) {
         try {
-            return CompletableFuture.supplyAsync(() -> run(KEY_TIMEOUT, false, admin -> admin.find(shard)), lookups);
-        } catch (RejectedExecutionException e) {
-            return CompletableFuture.failedFuture(
-                    lookups.isShutdown()
-                            ? notServing()
-                            : new HttpProblem(
-                                    503, "BUSY", "the node is already looking for " + MAX_LOOKUPS + " shards"));
+            return CompletableFuture.supplyAsync(
+                    () -> run(KEY_TIMEOUT, false, admin -> admin.find(shard)), this::runLookup);
+        } catch (HttpProblem refused) {
+            return CompletableFuture.failedFuture(refused);
         }
     }
 
     private synchronized ShardTarget connect(ShardDescriptor shard) {
-        ShardTarget target = new ShardTarget(this, shard, client(shard));
+        ShardTarget target = new ShardTarget(this, shard, client(shard), Optional.empty());
         targets.put(shard.shard(), target);
         return target;
     }

@@ -97,13 +97,30 @@ final class DataOptions {
                 .orElse(named);
     }
 
-    static SessionToken gossipToken(HttpCall call) {
+    /** A revision counts in one shard. Where it may be another's, a linearizable read sees its write too. */
+    static ReadConsistency consistency(ShardTarget shard, HttpCall call) {
+        Optional<RouteToken> token = call.text("after").flatMap(RouteToken::parse);
+        if (token.isEmpty()) {
+            ReadConsistency asked = consistency(call);
+            return shard.route().isPresent() && asked instanceof ReadConsistency.After
+                    ? ReadConsistency.LINEARIZABLE
+                    : asked;
+        }
+        ReadConsistency otherwise = consistency(call, "linearizable");
+        return token.get().isOf(shard) ? new ReadConsistency.After(token.get().revision()) : otherwise;
+    }
+
+    static SessionToken gossipToken(ShardTarget shard, HttpCall call) {
         if (!consistency(call, "eventual").equals(ReadConsistency.EVENTUAL)) {
             throw HttpProblem.invalid(
                     "a gossip shard has only eventual reads; pass a write's token as 'after' to see that write");
         }
-        return HttpProblem.validated(
-                () -> call.text("after").map(SessionToken::parse).orElse(SessionToken.NONE));
+        Optional<RouteToken> token = call.text("after").flatMap(RouteToken::parse);
+        Optional<String> text = token.isEmpty()
+                ? call.text("after")
+                : token.filter(routed -> shard.route().isEmpty() || routed.isOf(shard))
+                        .map(RouteToken::position);
+        return HttpProblem.validated(() -> text.map(SessionToken::parse).orElse(SessionToken.NONE));
     }
 
     private static ReadConsistency consistency(HttpCall call, String byDefault) {

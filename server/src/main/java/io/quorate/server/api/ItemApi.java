@@ -103,8 +103,10 @@ final class ItemApi {
                 != 1) {
             throw HttpProblem.invalid("give exactly one of 'increment', 'set', 'map' and 'keep'");
         }
-        return apply(writer(shard, call), ByteEncoding.key(call, "key"), update, ByteEncoding.of(call))
-                .thenApply(KeyApi::reply);
+        MultiMasterClient client = writer(shard, call);
+        Bytes key = ByteEncoding.key(call, "key");
+        return apply(client, key, update, ByteEncoding.of(call))
+                .thenApply(written -> KeyApi.reply(shard, key, written));
     }
 
     private static CompletableFuture<KvWritten> apply(
@@ -150,7 +152,7 @@ final class ItemApi {
     }
 
     private static MultiMasterClient reader(ShardTarget shard, HttpCall call) {
-        return MultiMasterClient.of(shard.requireGossip().client()).after(DataOptions.gossipToken(call));
+        return MultiMasterClient.of(shard.requireGossip().client()).after(DataOptions.gossipToken(shard, call));
     }
 
     private static MultiMasterClient writer(ShardTarget shard, HttpCall call) {

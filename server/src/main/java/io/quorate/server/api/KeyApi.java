@@ -9,6 +9,7 @@ import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvCondition;
 import io.quorate.statemachine.kv.KvEntry;
+import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvDecision;
@@ -66,6 +67,17 @@ final class KeyApi {
         return reader(shard, call).pageAsync(DataOptions.range(call)).thenApplyAsync(KeyApi::page, call.executor());
     }
 
+    static RoutedCall.Attempt listRoute(HttpCall call) {
+        KvQuery.Range range = DataOptions.range(call);
+        return routed -> {
+            RouteScan.shardsOf(routed.route(), range).keySet().forEach(routed::authorize);
+            return RouteScan.page(routed.route(), range, (id, part) -> routed.reach(id)
+                            .thenCompose(shard -> reader(shard, call).pageAsync(part))
+                            .thenApplyAsync(Function.identity(), call.executor()))
+                    .thenApply(KeyApi::page);
+        };
+    }
+
     private static HttpReply page(KvResult.Page page) {
         ByteEncoding base64 = ByteEncoding.BASE64URL;
         List<EntryView> entries = page.entries().stream()
@@ -85,15 +97,18 @@ final class KeyApi {
             throw HttpProblem.invalid(
                     "'ttlMillis' needs a Raft or Paxos shard, and " + shard.id() + " is a gossip shard");
         }
-        return write(shard, call, new KvCommand.Put(ByteEncoding.key(call, "key"), call.body(), ttl))
-                .thenApply(written -> written.version()
-                        .map(version -> reply(written).with("ETag", entityTag(version)))
-                        .orElseGet(() -> reply(written)));
+        Bytes key = ByteEncoding.key(call, "key");
+        return write(shard, call, new KvCommand.Put(key, call.body(), ttl)).thenApply(written -> {
+            HttpReply reply = reply(shard, key, written);
+            return written.version()
+                    .map(version -> reply.with("ETag", entityTag(version)))
+                    .orElse(reply);
+        });
     }
 
     static CompletableFuture<HttpReply> delete(ShardTarget shard, HttpCall call) {
-        return write(shard, call, KvCommand.delete(ByteEncoding.key(call, "key")))
-                .thenApply(KeyApi::reply);
+        Bytes key = ByteEncoding.key(call, "key");
+        return write(shard, call, KvCommand.delete(key)).thenApply(written -> reply(shard, key, written));
     }
 
     private static CompletableFuture<KvWritten> write(ShardTarget shard, HttpCall call, KvCommand.Write write) {
@@ -119,10 +134,12 @@ final class KeyApi {
         return KvClient.of(shard.requireKv().writer()).withConcern(DataOptions.concern(shard, call));
     }
 
-    static HttpReply reply(KvWritten written) {
+    static HttpReply reply(ShardTarget shard, Bytes key, KvWritten written) {
         Optional<Long> version = written.version();
-        Optional<String> token =
-                written.receipt().map(receipt -> receipt.token().toString()).or(() -> version.map(Object::toString));
+        Optional<String> token = written.receipt()
+                .map(receipt -> receipt.token().toString())
+                .or(() -> version.map(Object::toString))
+                .map(own -> shard.route().isPresent() ? new RouteToken(own, key).text() : own);
         return ApiJson.ok(new WrittenView(version.orElse(null), token.orElse(null), new TreeSet<>(written.missing())));
     }
 
@@ -164,9 +181,9 @@ final class KeyApi {
     private static KvClient reader(ShardTarget shard, HttpCall call) {
         KvClient client = KvClient.of(shard.requireKv().client());
         if (shard.isGossip()) {
-            return client.after(DataOptions.gossipToken(call));
+            return client.after(DataOptions.gossipToken(shard, call));
         }
-        ReadConsistency consistency = DataOptions.consistency(call);
+        ReadConsistency consistency = DataOptions.consistency(shard, call);
         return client.withConsistency(consistency).withPreference(DataOptions.preference(consistency));
     }
 

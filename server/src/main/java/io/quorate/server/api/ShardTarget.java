@@ -7,10 +7,20 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
 import io.quorate.wal.log.IdempotencyKey;
+import java.util.Optional;
 
-/** The shard that a request names, with a client that stays open for as long as one request may take. */
-record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client) {
+/**
+ * The shard that a request reaches, with a client that stays open for as long as one request may take.
+ *
+ * @param route the route that led to it, unless the request named it
+ */
+record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClient client, Optional<Route> route) {
+    ShardTarget through(Route taken) {
+        return new ShardTarget(cluster, descriptor, client, Optional.of(taken));
+    }
+
     ShardId id() {
         return descriptor.shard();
     }
@@ -33,7 +43,7 @@ record ShardTarget(ClusterGateway cluster, ShardDescriptor descriptor, ShardClie
         // The key may be bare or a quoted string.
         return call.header(HttpRoute.IDEMPOTENCY_KEY)
                 .map(text -> HttpProblem.validated(() -> new IdempotencyKey(text.replaceFirst("^\"(.*)\"$", "$1"))))
-                .map(key -> new ShardTarget(cluster, descriptor, client.idempotent(key)))
+                .map(key -> new ShardTarget(cluster, descriptor, client.idempotent(key), route))
                 .orElse(this);
     }
 

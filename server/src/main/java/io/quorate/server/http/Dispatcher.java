@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.eclipse.jetty.http.HttpFields;
 import org.eclipse.jetty.http.HttpStatus;
 import org.eclipse.jetty.server.Request;
 import org.eclipse.jetty.server.Response;
@@ -111,16 +113,30 @@ final class Dispatcher {
     private HttpReply problem(Exchange exchange, Throwable failure) {
         if (failure instanceof HttpProblem problem) {
             metrics.failed(problem);
-            return problem.reply(exchange.changes());
+            return refusal(exchange, problem);
         }
         log.error(
                 "{} {} failed",
                 exchange.request.getMethod(),
                 exchange.route.map(HttpRoute::path).orElse("request"),
                 failure);
-        return HttpProblem.indeterminate(
-                        500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more")
-                .reply(exchange.changes());
+        return refusal(
+                exchange,
+                HttpProblem.indeterminate(
+                        500, "INTERNAL", "failed: " + failure.getMessage() + "; the node's log has more"));
+    }
+
+    private static HttpReply refusal(Exchange exchange, HttpProblem problem) {
+        // An error that Jetty finds itself has no route.
+        if (exchange.route.map(route -> route.lane() == Lane.STREAMS).orElseGet(() -> !exchange.changes())) {
+            HttpFields headers = exchange.request.getHeaders();
+            Optional<String> lastId = Optional.ofNullable(headers.get(EventText.LAST_EVENT_ID));
+            if (EventText.mustStream(problem, Optional.ofNullable(headers.get("Accept")), lastId)) {
+                return HttpReply.of(200, EventText.CONTENT_TYPE, Bytes.utf8(EventText.retry(problem, lastId)))
+                        .with("X-Accel-Buffering", "no");
+            }
+        }
+        return problem.reply(exchange.changes());
     }
 
     private CompletableFuture<HttpReply> route(Exchange exchange) {

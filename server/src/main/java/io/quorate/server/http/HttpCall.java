@@ -77,19 +77,19 @@ public final class HttpCall {
         return caller;
     }
 
-    /** Demands a higher role than the route's. */
+    /** Demands a role in the route's scope. */
     public void require(AccessRole role) {
         guard.require(this, role);
     }
 
-    /** Demands a role on a shard that the body names. */
+    /** Demands a role on a shard that the body names, or that a route leads to. */
     public void require(AccessRole role, ShardId shard) {
         guard.require(this, caller, role, shard);
     }
 
     /** Demands a role under the policy that is in force now, so that a revocation ends a stream. Any thread may call this. */
-    public void reauthorize(AccessRole role) {
-        guard.require(this, currentCaller.get(), role);
+    public void reauthorize(AccessRole role, ShardId shard) {
+        guard.require(this, currentCaller.get(), role, shard);
     }
 
     /** Returns why the caller may not administer the cluster, if that is so. */

@@ -61,16 +61,16 @@ public final class HttpProblem extends RuntimeException {
         return status;
     }
 
-    String code() {
+    public String code() {
         return code;
     }
 
-    /** @param change whether the request asked for a change, and so has an outcome */
-    /** Returns the body of the answer to a read, as one line with its line feed. */
-    public String line() {
-        return reply(false).body().utf8();
+    /** Returns whether the request may have had an effect. */
+    public boolean isIndeterminate() {
+        return indeterminate;
     }
 
+    /** @param change whether the request asked for a change, and so has an outcome */
     HttpReply reply(boolean change) {
         ObjectNode json = JsonNodeFactory.instance
                 .objectNode()

@@ -23,9 +23,16 @@ public record HttpReply(int status, Map<String, String> headers, Bytes body, Opt
         this(status, headers, body, Optional.empty());
     }
 
-    /** Returns a response that stays open. The producer is called exactly once, even if the client has gone, and must not block. */
+    /**
+     * Returns a response that stays open, and that proxies are told not to buffer. The producer is called exactly once, even if the client
+     * has gone, and must not block.
+     */
     public static HttpReply stream(String contentType, Consumer<HttpStream> producer) {
-        return new HttpReply(200, Map.of("Content-Type", contentType), Bytes.EMPTY, Optional.of(producer));
+        return new HttpReply(
+                200,
+                Map.of("Content-Type", contentType, "X-Accel-Buffering", "no"),
+                Bytes.EMPTY,
+                Optional.of(producer));
     }
 
     public static HttpReply of(int status, String contentType, Bytes body) {

@@ -74,6 +74,10 @@ public record HttpRoute(
         return new HttpRoute(method, path, role, lane, parameters, blocks, true, action);
     }
 
+    public HttpRoute withAction(AsyncAction other) {
+        return new HttpRoute(method, path, role, lane, parameters, blocks, honoursIdempotencyKey, other);
+    }
+
     /** Returns whether a request may change something. A reader's POST is a query with a body. */
     public boolean changes() {
         return !method.equals("GET") && !(method.equals("POST") && role.equals(Optional.of(AccessRole.READER)));

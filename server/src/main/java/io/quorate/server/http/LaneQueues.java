@@ -46,6 +46,10 @@ final class LaneQueues {
                         1,
                         Integer.MAX_VALUE);
             }
+            if (RequestGuard.awaitsRoute(call)) {
+                // The name may be another tenant's shard, so all such requests of a caller share one queue.
+                shard = "in a route, by " + call.caller().name();
+            }
             int weight = bodyBytes <= SMALL_BODY_BYTES ? 0 : bodyBytes;
             if (route.changes()) {
                 return new Demand("writes to shard " + shard, weight, MAX_PER_QUEUE);

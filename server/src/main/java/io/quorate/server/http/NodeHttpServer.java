@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.eclipse.jetty.server.AbstractConnectionFactory;
 import org.eclipse.jetty.server.Handler;
@@ -79,7 +80,19 @@ public final class NodeHttpServer implements AutoCloseable {
             List<HttpRoute> routes,
             MetricRegistry metrics)
             throws IOException {
-        return start(address, tls, new RequestGuard(address, tls, access), routes, metrics);
+        return start(address, tls, access, routes, metrics, Set.of());
+    }
+
+    /** Starts serving, and also accepts the {@linkplain HostNames host names} of proxies. */
+    public static NodeHttpServer start(
+            InetSocketAddress address,
+            Optional<TlsMaterial> tls,
+            Supplier<AccessControl> access,
+            List<HttpRoute> routes,
+            MetricRegistry metrics,
+            Set<String> furtherHosts)
+            throws IOException {
+        return start(address, tls, new RequestGuard(address, tls, access, furtherHosts), routes, metrics);
     }
 
     static NodeHttpServer start(

@@ -11,6 +11,7 @@ import io.quorate.topology.ShardId;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -27,8 +28,19 @@ final class RequestGuard {
     private final InetSocketAddress listen;
     private final Optional<TlsMaterial> tls;
     private final Supplier<AccessControl> access;
+    private final Set<String> furtherHosts;
 
     RequestGuard(InetSocketAddress listen, Optional<TlsMaterial> tls, Supplier<AccessControl> access) {
+        this(listen, tls, access, Set.of());
+    }
+
+    /** @param furtherHosts the names of proxies, in lower case */
+    RequestGuard(
+            InetSocketAddress listen,
+            Optional<TlsMaterial> tls,
+            Supplier<AccessControl> access,
+            Set<String> furtherHosts) {
+        this.furtherHosts = Set.copyOf(furtherHosts);
         this.listen = listen;
         this.tls = tls;
         this.access = access;
@@ -56,13 +68,22 @@ final class RequestGuard {
                                 || caller.has(AccessRole.OPERATOR, shardInPath(call)));
     }
 
+    /** Returns whether a call was admitted although its caller has no role on the name in the path, which may be a route's. */
+    static boolean awaitsRoute(HttpCall call) {
+        Optional<AccessRole> role =
+                call.route().role().filter(needed -> !call.caller().has(needed));
+        return role.isPresent()
+                && RouteScope.isRoutable(call.route())
+                && !call.caller().has(role.get(), shardInPath(call));
+    }
+
     private static ShardId shardInPath(HttpCall call) {
         return HttpProblem.validated(() -> new ShardId(call.text("shard").orElseThrow()));
     }
 
     private static boolean admitsForNow(HttpCall call, AccessRole role) {
         return call.caller().has(role)
-                || RouteScope.of(call.route()) == RouteScope.BODY
+                || (RouteScope.of(call.route()) == RouteScope.BODY || RouteScope.isRoutable(call.route()))
                         && call.caller().hasOnAnyShard(role);
     }
 
@@ -119,16 +140,20 @@ final class RequestGuard {
 
     private void checkHostAndOrigin(HttpCall call) {
         String host = call.header("Host").orElse("").toLowerCase(Locale.ROOT);
-        if (!isOwnName(PORT_AND_BRACKETS.matcher(host).replaceAll(""))) {
+        String name = PORT_AND_BRACKETS.matcher(host).replaceAll("");
+        boolean proxied = furtherHosts.contains(name);
+        if (!proxied && !isOwnName(name)) {
             throw refusal(
                     call,
                     "FOREIGN_HOST",
                     "the Host '" + host + "' is not this node; use "
-                            + (tls.isPresent() ? "a name in its certificate" : "localhost or a loopback address"));
+                            + (tls.isPresent() ? "a name in its certificate" : "localhost or a loopback address")
+                            + ", or list it under 'httpHosts'");
         }
         String own = (tls.isPresent() ? "https://" : "http://") + host;
         String origin = call.header("Origin").orElse(own);
-        if (!origin.equalsIgnoreCase(own)) {
+        // A proxy may add TLS in front of a loopback port.
+        if (!origin.equalsIgnoreCase(own) && !(proxied && origin.equalsIgnoreCase("https://" + host))) {
             throw refusal(call, "FOREIGN_ORIGIN", "a page from '" + origin + "' may not use the API at " + own);
         }
         // Browsers send no Origin when they load an image or a script.

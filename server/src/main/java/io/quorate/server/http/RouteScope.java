@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.ship.HttpShipping;
 import java.util.Map;
+import java.util.Set;
 
 /** Where a caller needs a route's role. A route for operators needs it on the whole cluster, unless it is listed here. */
 enum RouteScope {
@@ -13,6 +14,8 @@ enum RouteScope {
     BODY;
 
     private static final String SHARD = "/api/v1/shards/{shard}";
+    private static final Set<String> ROUTABLE =
+            Set.of(SHARD + "/keys", SHARD + "/keys/{key...}", SHARD + "/transactions", SHARD + "/changes");
     private static final Map<String, RouteScope> OPERATOR_ROUTES = Map.of(
             "POST " + SHARD + "/slots",
             PATH,
@@ -26,6 +29,14 @@ enum RouteScope {
             BODY,
             "POST " + HttpShipping.PATH,
             BODY);
+
+    /**
+     * Returns whether the path may name a route of keys in place of a shard. A role on any shard then admits the request, and the handler
+     * must check each shard that it reaches.
+     */
+    static boolean isRoutable(HttpRoute route) {
+        return ROUTABLE.contains(route.path());
+    }
 
     static RouteScope of(HttpRoute route) {
         return route.path().startsWith(SHARD)

@@ -44,11 +44,11 @@ class ChangeCursorTest {
 
     @Test
     void aLargeEventArrivesWholeInBoundedChunksFromAnyPages() {
-        ChangeCursor cursor = new ChangeCursor(START, Bytes.utf8("a"), 2);
+        ChangeCursor cursor = new ChangeCursor(START, key -> key.startsWith(Bytes.utf8("a")));
         StringBuilder text = new StringBuilder();
         for (int round = 0; round < 6; round++) {
             ByteArrayOutputStream chunk = new ByteArrayOutputStream();
-            cursor.take(pageAfter(round % 2 == 0 ? START : cursor.position()), chunk);
+            cursor.take(pageAfter(round % 2 == 0 ? START : cursor.position()), chunk, 2, Object::toString);
             assertThat(chunk.size()).isLessThanOrEqualTo(ChangeCursor.CHUNK_BYTES);
             text.append(chunk.toString(StandardCharsets.UTF_8));
         }
@@ -65,12 +65,12 @@ class ChangeCursorTest {
 
     @Test
     void thePositionPassesOtherKeysButNoGap() {
-        ChangeCursor cursor = new ChangeCursor(START, Bytes.utf8("c"), 1);
+        ChangeCursor cursor = new ChangeCursor(START, key -> key.startsWith(Bytes.utf8("c")));
         ByteArrayOutputStream chunk = new ByteArrayOutputStream();
-        assertThatThrownBy(() -> cursor.take(pageAfter(START.at(new Lsn(1))), chunk))
+        assertThatThrownBy(() -> cursor.take(pageAfter(START.at(new Lsn(1))), chunk, 1, Object::toString))
                 .hasMessageContaining("does not continue");
 
-        cursor.take(pageAfter(START), chunk);
+        cursor.take(pageAfter(START), chunk, 1, Object::toString);
 
         assertThat(chunk.size()).isZero();
         assertThat(cursor.position().lsn()).isEqualTo(new Lsn(9));
@@ -82,14 +82,29 @@ class ChangeCursorTest {
             LogEntry entry =
                     new LogEntry(new Lsn(1), 1, 1, LogRecord.sessionless(EntryKind.USER, Bytes.utf8("x".repeat(size))));
             ChangePage page = ChangePage.of(START, new ChangeReader.Page(List.of(entry), START.at(entry.lsn())), false);
-            ChangeCursor cursor = new ChangeCursor(START, Bytes.EMPTY, 1);
+            ChangeCursor cursor = new ChangeCursor(START, key -> true);
             for (int round = 0; round < 2; round++) {
                 ByteArrayOutputStream chunk = new ByteArrayOutputStream();
-                cursor.take(page, chunk);
+                cursor.take(page, chunk, 1, Object::toString);
                 String text = chunk.toString(StandardCharsets.UTF_8);
                 assertThat(text.contains("id:")).isEqualTo(text.endsWith("\n\n"));
             }
-            assertThat(cursor.isDone()).isTrue();
+            assertThat(cursor.events()).isOne();
+        }
+    }
+
+    @Test
+    void noKeyValueOrCommandAddsALineToItsEvent() {
+        Bytes separators = Bytes.utf8("\u0085\u2028\u2029\u000b\r");
+        for (boolean isKv : List.of(true, false)) {
+            Bytes command = isKv ? KvCommand.put(separators, separators).encode() : separators;
+            LogEntry entry = new LogEntry(new Lsn(1), 1, 1, LogRecord.sessionless(EntryKind.USER, command));
+            ChangePage page = ChangePage.of(START, new ChangeReader.Page(List.of(entry), START.at(entry.lsn())), isKv);
+            ByteArrayOutputStream chunk = new ByteArrayOutputStream();
+            new ChangeCursor(START, key -> true).take(page, chunk, 1, Object::toString);
+            assertThat(chunk.toString(StandardCharsets.UTF_8).split("\\R"))
+                    .hasSize(2)
+                    .anyMatch(line -> line.contains("\\u0085\\u2028\\u2029"));
         }
     }
 }

@@ -151,6 +151,12 @@ public final class ShardReads {
                 if (!state.facts().standing().standby()
                         && state.appliedRevision().value() < revision) {
                     reached.completeExceptionally(otherHistory(revision));
+                } else if (state.facts().standing().succeeded()
+                        && state.appliedRevision().value() < revision) {
+                    reached.completeExceptionally(new ReadUnavailableException(
+                            RejectReason.STANDBY,
+                            "the keys of shard " + shard.descriptor().shard()
+                                    + " went to others before the write with the token " + revision));
                 }
             });
         }
