@@ -47,6 +47,16 @@ spec:
     - {name: grpc, port: 7001}
     - {name: https, port: 7101}
 ---
+# HTTP clients use this name, which leads only to ready pods. gRPC clients connect to the pods' own names.
+apiVersion: v1
+kind: Service
+metadata:
+  name: quorate-client
+spec:
+  selector: {app.kubernetes.io/name: quorate}
+  ports:
+    - {name: https, port: 7101}
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -114,7 +124,7 @@ spec:
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             # A new pod has a new IP address, so neither gRPC nor the JVM may cache the old one for long. Each has its own property.
             - name: QUORATE_JAVA_OPTS
-              value: -Xmx1g -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2
+              value: -Xmx1g -XX:MaxDirectMemorySize=1g -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2
             # These are for commands that are run with kubectl exec.
             - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.cluster.local}
             - {name: QUORATE_SERVER, value: "quorate-0.$(DOMAIN):7001,quorate-1.$(DOMAIN):7001,quorate-2.$(DOMAIN):7001"}
@@ -138,9 +148,10 @@ spec:
             tcpSocket: {port: probes}
             periodSeconds: 10
             failureThreshold: 6
+          # The worst case is 3.4 GiB: the heap, the direct buffers, 1.7 times the node's 'memory', and half a GiB for the JVM itself.
           resources:
-            requests: {cpu: "1", memory: 3Gi}
-            limits: {memory: 3Gi}
+            requests: {cpu: "1", memory: 4Gi}
+            limits: {memory: 4Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -141,6 +142,39 @@ class DeploymentFilesTest {
         assertThat(set.path("serviceName")).isEqualTo(objects.get("Service").at("/metadata/name"));
     }
 
+    @Test
+    void clientsReachOnlyReadyPodsUnderANameInTheCertificate() throws IOException {
+        Map<String, JsonNode> objects = kubernetesObjects();
+        JsonNode service = objects.get("clientService");
+        assertThat(service.at("/spec/selector"))
+                .isEqualTo(objects.get("Service").at("/spec/selector"));
+        assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isFalse();
+        assertThat(Files.readString(Path.of("../docs/install.md")))
+                .contains("DNS:" + service.at("/metadata/name").asText() + ".default.svc.cluster.local");
+    }
+
+    @Test
+    void thePodsLimitCoversTheHeapTheBuffersAndTheStores() throws IOException {
+        Map<String, JsonNode> objects = kubernetesObjects();
+        JsonNode container = objects.get("StatefulSet").at("/spec/template/spec/containers/0");
+        String options = container.path("env").toString();
+        double stores =
+                1.7 * number("memory: (\\d+)MiB", objects.get("ConfigMap").toString()) / 1024;
+        double jvm = number("-Xmx(\\d+)g", options) + number("MaxDirectMemorySize=(\\d+)g", options) + 0.5;
+        assertThat(jvm + stores)
+                .isLessThan(number(
+                        "(\\d+)Gi", container.at("/resources/limits/memory").asText()));
+    }
+
+    private static int number(String pattern, String text) {
+        return Integer.parseInt(Pattern.compile(pattern)
+                .matcher(text)
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1));
+    }
+
     private static DaemonConfig parse(String text, String certificate, String policy) throws IOException {
         Path access = Files.writeString(temp.resolve("access.yaml"), policy);
         String local = text.replaceAll("/etc/quorate/(\\w+/)?", "").replace("tls.", certificate + ".");
@@ -154,7 +188,10 @@ class DeploymentFilesTest {
         try (MappingIterator<JsonNode> documents = new YAMLMapper()
                 .readerFor(JsonNode.class)
                 .readValues(DEPLOY.resolve("kubernetes.yaml").toFile())) {
-            documents.forEachRemaining(object -> byKind.put(object.path("kind").asText(), object));
+            documents.forEachRemaining(object -> byKind.put(
+                    object.at("/metadata/name").asText().replaceFirst("^quorate-?", "")
+                            + object.path("kind").asText(),
+                    object));
         }
         return byKind;
     }
