@@ -58,6 +58,19 @@ class DeletionRulesTest {
     }
 
     @ArchTest
+    static void oneClassChangesTheStateOfAReplica(JavaClasses classes) {
+        String table = LIFECYCLE + ".ReplicaTable";
+        assertThat(callers(classes, call -> calls(call, table, "send") || calls(call, table, "offer")))
+                .containsOnly("ReplicaTable", "ShardLives");
+        assertThat(callers(classes, table, "load")).containsOnly("StoredShards");
+        for (String change : List.of("open", "close", "unlist")) {
+            assertThat(callers(classes, LIFECYCLE + ".ServedReplicas", change))
+                    .as(change)
+                    .containsOnly("ShardLives");
+        }
+    }
+
+    @ArchTest
     static void warrantsWithoutCheckedEvidenceHaveKnownSources(JavaClasses classes) {
         String warrant = Warrant.class.getName();
         assertThat(callers(classes, warrant, "ordered")).containsOnly("ShardHost", "SetAsideDirectory");
@@ -98,13 +111,12 @@ class DeletionRulesTest {
                 .containsOnly(
                         "HostDirectory",
                         "SetAsideDirectory",
-                        "DamagedReplicas",
-                        "DeferredChecks",
                         "FirstState",
                         "MergedLogs",
                         "MultiMasterRebuild",
                         "ReplicaCopy",
+                        "ReplicaChecks",
                         "ReplicaRecovery",
-                        "ReplicaScrub");
+                        "ShardLives");
     }
 }

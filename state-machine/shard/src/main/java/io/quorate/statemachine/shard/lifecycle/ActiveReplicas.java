@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.lifecycle.ReplicaState.Event;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.LogStatus;
@@ -13,7 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.WeakHashMap;
+import java.util.function.BiPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,6 +32,8 @@ final class ActiveReplicas {
     /** Each check visits this many idle replicas in turn, however many there are. */
     private static final int VISITS_PER_CHECK = 200;
 
+    private final BiPredicate<UUID, Event> states;
+
     // Guarded by this.
     private final Set<Served> active = new LinkedHashSet<>();
     private final Map<Served, LogStatus> idle = new LinkedHashMap<>();
@@ -41,6 +46,11 @@ final class ActiveReplicas {
 
     /** For each reader of changes, the replicas that have become idle or were removed since its last call. */
     private final Map<Object, Set<HostedShard>> unread = new WeakHashMap<>();
+
+    /** @param states applies an event to a group without blocking, and returns false if its state does not allow that */
+    ActiveReplicas(BiPredicate<UUID, Event> states) {
+        this.states = states;
+    }
 
     synchronized void add(Served replica) {
         replica.shard().activity().onWake(() -> wake(replica));
@@ -61,6 +71,7 @@ final class ActiveReplicas {
     private synchronized void wake(Served replica) {
         LogStatus status = idle.remove(replica);
         if (status != null) {
+            states.test(replica.shard().descriptor().groupId(), Event.WAKE);
             status.peers().forEach(peer -> idleMembers.compute(peer, (key, count) -> count == 1 ? null : count - 1));
             polled.remove(replica);
             active.add(replica);
@@ -68,7 +79,10 @@ final class ActiveReplicas {
     }
 
     private synchronized void rest(Served replica, LogStatus status) {
-        if (replica.shard().activity().isQuiet() && active.remove(replica)) {
+        if (replica.shard().activity().isQuiet()
+                && active.contains(replica)
+                && states.test(replica.shard().descriptor().groupId(), Event.REST)) {
+            active.remove(replica);
             idle.put(replica, status);
             status.peers().forEach(peer -> idleMembers.merge(peer, 1, Integer::sum));
             if (!replica.shard().group().reportsActivity()) {

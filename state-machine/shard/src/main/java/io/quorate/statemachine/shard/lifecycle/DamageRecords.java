@@ -19,14 +19,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers which replicas are damaged, await the end of a repair, or are being set aside. The last two are also stored, as the files
- * {@code NAME.damaged} and {@code NAME.aside}. Only their existence decides anything; the content is the reason, as UTF-8 text.
- * {@code NAME.suspect} makes the next start read all of a checkpoint before it opens the replica. Thread-safe.
+ * Keeps the damage and repairs that belong to no entry of the {@link ReplicaTable}, and the files that carry marks over a restart:
+ * {@code NAME.damaged} while a repair has not finished, and {@code NAME.aside} while a replica is being set aside. Only their existence
+ * decides anything; the content is the reason, as UTF-8 text. {@code NAME.suspect} makes the next start read all of a checkpoint before it
+ * opens the replica. Thread-safe.
  */
 final class DamageRecords {
     private static final Logger log = LoggerFactory.getLogger(DamageRecords.class);
@@ -36,20 +36,10 @@ final class DamageRecords {
 
     private final PeerId self;
     private final Path directory;
+    private final ReplicaTable table;
 
     /** The content of the files, by their names. */
     private final Map<String, String> notes = new ConcurrentHashMap<>();
-
-    /** The replicas that must not be opened. */
-    private final Map<UUID, Finding> closed = new ConcurrentHashMap<>();
-
-    /** The replicas in which damage was found after the start. They go on serving, since their running state may be the best copy. */
-    private final Map<UUID, Finding> running = new ConcurrentHashMap<>();
-    /** The same for the files of open stores. A scrub does not read all of those, so it cannot clear these. */
-    private final Map<UUID, Finding> stores = new ConcurrentHashMap<>();
-
-    /** The groups in {@link #running} whose finding is in a checkpoint. A leader with a damaged log must still send its checkpoint. */
-    private final Set<UUID> checkpoints = ConcurrentHashMap.newKeySet();
 
     /** The shards whose files cannot be read, by name. */
     private final Map<String, String> unreadable = new ConcurrentHashMap<>();
@@ -57,11 +47,10 @@ final class DamageRecords {
     /** The stored groups that no shard file describes. */
     private final Set<UUID> orphans = ConcurrentHashMap.newKeySet();
 
-    private record Finding(ShardId shard, String reason) {}
-
-    DamageRecords(PeerId self, Path directory) {
+    DamageRecords(PeerId self, Path directory, ReplicaTable table) {
         this.self = self;
         this.directory = directory;
+        this.table = table;
     }
 
     void load() throws IOException {
@@ -99,61 +88,11 @@ final class DamageRecords {
         return isOrphan(shard.groupId()) || unreadable.containsKey(shard.shard().value());
     }
 
-    void close(ShardDescriptor shard, String what) {
-        log.error("[{}/{}] is damaged, and is not served until it is repaired: {}", self, shard.shard(), what);
-        closed.put(shard.groupId(), new Finding(shard.shard(), SetAsideReplica.DAMAGED + what));
-    }
-
-    void closeIfLeaving(ShardDescriptor shard) {
-        leaving(shard).ifPresent(reason -> closed.put(shard.groupId(), new Finding(shard.shard(), reason)));
-    }
-
-    boolean isClosed(ShardDescriptor shard) {
-        return closed.containsKey(shard.groupId());
-    }
-
+    /** Returns the stored groups that no engine may open. */
     Set<UUID> closedGroups() {
         Set<UUID> groups = new HashSet<>(orphans);
-        groups.addAll(closed.keySet());
+        groups.addAll(table.groupsWith(ReplicaState.Mark.QUARANTINED));
         return groups;
-    }
-
-    /** Replaces what is known about a replica that was opened. */
-    void found(ShardDescriptor shard, Optional<String> what) {
-        if (what.isEmpty()) {
-            checkpoints.remove(shard.groupId());
-            running.remove(shard.groupId());
-        } else if (running.put(shard.groupId(), new Finding(shard.shard(), SetAsideReplica.DAMAGED + what.get()))
-                == null) {
-            log.error("[{}/{}] is damaged: {}", self, shard.shard(), what.get());
-        }
-        noteSuspect(shard);
-    }
-
-    void foundInStore(ShardDescriptor shard, String what) {
-        if (stores.putIfAbsent(shard.groupId(), new Finding(shard.shard(), SetAsideReplica.DAMAGED + what)) == null) {
-            log.error("[{}/{}] is damaged: {}", self, shard.shard(), what);
-            noteSuspect(shard);
-        }
-    }
-
-    void foundInCheckpoint(ShardDescriptor shard, String what) {
-        checkpoints.add(shard.groupId());
-        found(shard, Optional.of(what));
-    }
-
-    boolean affectsCheckpoints(UUID group) {
-        return stores.containsKey(group) || checkpoints.contains(group);
-    }
-
-    Set<UUID> damagedStores() {
-        return stores.keySet();
-    }
-
-    /** Forgets the findings in a replica that was opened again, which has read all its files. */
-    void reopened(ShardDescriptor shard) {
-        stores.remove(shard.groupId());
-        found(shard, Optional.empty());
     }
 
     boolean isSuspect(ShardDescriptor shard) {
@@ -161,10 +100,10 @@ final class DamageRecords {
     }
 
     /** Without the file, the next start finds the damage later, and still does not serve it. */
-    private synchronized void noteSuspect(ShardDescriptor shard) {
+    synchronized void noteSuspect(ShardDescriptor shard) {
         String name = shard.shard() + SUSPECT;
         try {
-            if (reasonToRefill(shard).isEmpty()) {
+            if (table.stateOf(shard).reasonToRefill().isEmpty()) {
                 delete(name);
             } else if (!notes.containsKey(name)) {
                 write(name, "");
@@ -175,19 +114,8 @@ final class DamageRecords {
         }
     }
 
-    /** Returns why a replica must neither be opened, nor be deleted without a copy. */
-    Optional<String> reasonToKeep(ShardDescriptor shard) {
-        return leaving(shard)
-                .or(() -> Optional.ofNullable(closed.get(shard.groupId())).map(Finding::reason));
-    }
-
-    Optional<String> reasonToRefill(ShardDescriptor shard) {
-        return reasonToKeep(shard)
-                .or(() -> Optional.ofNullable(running.get(shard.groupId())).map(Finding::reason))
-                .or(() -> Optional.ofNullable(stores.get(shard.groupId())).map(Finding::reason));
-    }
-
-    Optional<String> leaving(ShardDescriptor shard) {
+    /** Returns why an earlier process began to set the replica aside, if it did. */
+    Optional<String> storedLeaving(ShardDescriptor shard) {
         return Optional.ofNullable(notes.get(shard.shard() + LEAVING));
     }
 
@@ -219,10 +147,6 @@ final class DamageRecords {
     void removed(ShardDescriptor shard) throws IOException {
         delete(shard.shard() + LEAVING);
         delete(shard.shard() + SUSPECT);
-        stores.remove(shard.groupId());
-        checkpoints.remove(shard.groupId());
-        closed.remove(shard.groupId());
-        running.remove(shard.groupId());
         orphans.remove(shard.groupId());
         unreadable.remove(shard.shard().value());
     }
@@ -256,9 +180,10 @@ final class DamageRecords {
             }
         });
         reasons.putAll(unreadable);
-        Stream.of(stores, running, closed)
-                .flatMap(findings -> findings.values().stream())
-                .forEach(found -> reasons.put(found.shard().value(), found.reason()));
+        table.marked().forEach(replica -> replica.state()
+                .damage()
+                .ifPresent(reason ->
+                        reasons.put(replica.file().descriptor().shard().value(), reason)));
         return reasons;
     }
 }

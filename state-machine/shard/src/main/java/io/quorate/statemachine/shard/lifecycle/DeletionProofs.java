@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -34,10 +35,16 @@ public final class DeletionProofs {
      */
     public record Outcome(Optional<Warrant> warrant, HeldWrites.Coverage coverage) {}
 
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
+    private final NodeAuthority authority;
+    private final ReplicaComparisons comparisons;
 
-    DeletionProofs(ShardHost host) {
+    DeletionProofs(HostResources host, ShardLives lives, NodeAuthority authority, ReplicaComparisons comparisons) {
         this.host = host;
+        this.lives = lives;
+        this.authority = authority;
+        this.comparisons = comparisons;
     }
 
     /**
@@ -50,32 +57,23 @@ public final class DeletionProofs {
      * @return false if the node was added to the shard again meanwhile, and keeps the replica
      */
     public boolean release(ShardDescriptor shard, long absentAt) throws IOException {
-        ShardLives lives = host.lives();
-        host.authority().setAsideIfRival(shard.shard());
-        Optional<HeldWrites> held = lives.beginRelease(shard);
-        if (held.isEmpty()) {
+        authority.setAsideIfRival(shard.shard());
+        Optional<ShardLives.Release> release = lives.beginRelease(shard);
+        if (release.isEmpty()) {
             lives.remove(shard, Optional.empty());
             return true;
         }
-        Outcome outcome = ask(shard, held.get(), Optional.of(absentAt));
-        synchronized (lives) {
-            if (!lives.endRelease(shard, held.get())) {
-                return !lives.served().contains(shard.groupId());
-            }
-            if (outcome.warrant().isEmpty()) {
-                lives.setAside(
-                        shard,
-                        "it was removed from the shard, but "
-                                + outcome.coverage().describe());
-            }
-            lives.remove(shard, outcome.warrant());
-            return true;
-        }
+        Outcome outcome = ask(shard, release.get().held(), Optional.of(absentAt));
+        return lives.finishRelease(
+                shard,
+                release.get(),
+                outcome.warrant(),
+                () -> "it was removed from the shard, but " + outcome.coverage().describe());
     }
 
     /** Compares a set-aside copy with the shard, whose descriptor has the present members. */
     public Outcome ofCopy(ShardDescriptor shard, String id) throws IOException {
-        Optional<HeldWrites> held = host.lives().heldByCopy(shard, id);
+        Optional<HeldWrites> held = lives.copies().heldByCopy(shard, lives.engine(shard), id);
         return held.isPresent()
                 ? ask(shard, held.get(), Optional.empty())
                 : new Outcome(Optional.empty(), HeldWrites.Coverage.HIDDEN);
@@ -105,18 +103,17 @@ public final class DeletionProofs {
         // A release that keeps no checksums can only tell how far the log is committed.
         Optional<LogChain> ofOlderRelease = absentAt.map(index -> new LogChain(index, index, List.of()));
         boolean byPosition = absentAt.isPresent()
-                || host.lives()
-                        .file(shard.groupId())
+                || lives.file(shard.groupId())
                         .descriptor()
                         .isWitness(host.settings().self());
         BlockingQueue<Optional<LogChain>> answers = new LinkedBlockingQueue<>();
         List<CompletableFuture<Optional<LogChain>>> calls = new ArrayList<>();
         CompletableFuture<Optional<LogChain>> own =
-                CompletableFuture.supplyAsync(() -> host.comparisons().chainOf(shard.groupId()), when);
+                CompletableFuture.supplyAsync(() -> comparisons.chainOf(shard.groupId()), when);
         calls.add(own);
         others(shard)
                 .forEach(peer -> calls.add(
-                        own.thenCompose(begun -> host.comparisons().chainOf(shard.groupId(), peer, ofOlderRelease))));
+                        own.thenCompose(begun -> comparisons.chainOf(shard.groupId(), peer, ofOlderRelease))));
         calls.forEach(call -> call.thenAccept(answers::add));
         List<HeldWrites.Coverage> found = new ArrayList<>();
         for (int i = 0; i < calls.size(); i++) {
@@ -137,10 +134,9 @@ public final class DeletionProofs {
     /** The command of an earlier release names the founders instead of the members, so the facts complete and correct its list. */
     private List<Peer> others(ShardDescriptor shard) {
         Map<PeerId, Peer> members = new HashMap<>();
-        Stream.concat(shard.peers().stream(), host.authority().membersOf(shard.shard()).peers().stream())
+        Stream.concat(shard.peers().stream(), authority.membersOf(shard.shard()).peers().stream())
                 .forEach(peer -> members.putIfAbsent(peer.id(), peer));
-        host.authority().facts().of(shard.shard()).ifPresent(fact -> members.keySet()
-                .removeIf(fact::hasLeft));
+        authority.facts().of(shard.shard()).ifPresent(fact -> members.keySet().removeIf(fact::hasLeft));
         members.remove(host.settings().self());
         return List.copyOf(members.values());
     }

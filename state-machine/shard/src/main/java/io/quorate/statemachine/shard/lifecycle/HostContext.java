@@ -26,17 +26,26 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What the host gives to one engine. The methods beyond {@link EngineContext} are for the {@link PortEngine}. Thread-safe. */
 public final class HostContext implements EngineContext {
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
+    private final BiFunction<ShardDescriptor, MultiMasterGroup, ReplicaStore> serveMultiMaster;
     private final String engine;
 
-    HostContext(ShardHost host, String engine) {
+    HostContext(
+            HostResources host,
+            ShardLives lives,
+            BiFunction<ShardDescriptor, MultiMasterGroup, ReplicaStore> serveMultiMaster,
+            String engine) {
         this.host = host;
+        this.lives = lives;
+        this.serveMultiMaster = serveMultiMaster;
         this.engine = engine;
     }
 
@@ -87,7 +96,7 @@ public final class HostContext implements EngineContext {
 
     @Override
     public GroupListener attach(ShardDescriptor shard, ConsensusGroup group) {
-        return host.lives().attach(shard.groupId(), driver -> {
+        return lives.attach(shard.groupId(), driver -> {
             driver.state().checkpoints().locate(host.directory().checkpoints(shard.groupId()));
             return group;
         });
@@ -95,13 +104,13 @@ public final class HostContext implements EngineContext {
 
     @Override
     public ReplicaStore attachMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
-        return host.serveMultiMaster(shard, group);
+        return serveMultiMaster.apply(shard, group);
     }
 
     /** Creates a replica around a group that needs the replica's state, and returns that group. */
     public <G extends ConsensusGroup> G attach(UUID group, Function<ReplicaDriver, G> create) {
         AtomicReference<G> created = new AtomicReference<>();
-        host.lives().attach(group, driver -> {
+        lives.attach(group, driver -> {
             created.set(create.apply(driver));
             return created.get();
         });
@@ -110,12 +119,12 @@ public final class HostContext implements EngineContext {
 
     /** @throws IllegalStateException if the node has no file for this group */
     public ShardFile file(UUID group) {
-        return host.lives().file(group);
+        return lives.file(group);
     }
 
     /** Returns the stored groups that are damaged, or that no shard file describes. */
     public Set<UUID> groupsToKeepClosed() {
-        return host.lives().damage().closedGroups();
+        return lives.damage().closedGroups();
     }
 
     public FirstState firstState(UUID group) {
@@ -134,26 +143,22 @@ public final class HostContext implements EngineContext {
 
     /** Returns the group of a shard that is served. */
     public Optional<ConsensusGroup> group(UUID group) {
-        return host.lives().served().find(group).map(served -> served.shard().group());
+        return lives.served().find(group).map(served -> served.shard().group());
     }
 
     /** Returns the groups of this engine's served shards. */
     public Stream<ConsensusGroup> groups() {
-        return host.lives().served().ofEngine(engine).map(served -> served.shard()
-                .group());
+        return lives.served().ofEngine(engine).map(served -> served.shard().group());
     }
 
     /** Returns the members of all served shards, except this node. */
     public Set<Peer> otherPeers() {
-        return host.lives().served().otherPeers().stream()
-                .map(addresses()::locate)
-                .collect(Collectors.toSet());
+        return lives.served().otherPeers().stream().map(addresses()::locate).collect(Collectors.toSet());
     }
 
     /** Writes a checkpoint of a served shard. */
     public CompletableFuture<Lsn> checkpoint(UUID group) {
-        return host.lives()
-                .served()
+        return lives.served()
                 .find(group)
                 .map(served -> served.shard().checkpoint(ShardCheckpoints.PATIENCE))
                 .orElseGet(() -> CompletableFuture.failedFuture(new GroupClosedException(group.toString())));
@@ -161,7 +166,7 @@ public final class HostContext implements EngineContext {
 
     @Override
     public void reopen(UUID group) {
-        host.lives().wantReopened(group);
+        lives.wantReopened(group);
     }
 
     public AddressBook addresses() {

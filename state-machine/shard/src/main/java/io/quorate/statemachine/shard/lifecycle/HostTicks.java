@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.shard.address.FactExchange;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.IdleReading;
@@ -31,18 +32,36 @@ final class HostTicks {
     /** The most replicas that ask their members for the idle time in one check. */
     private static final int QUESTIONS_PER_WATCH = 200;
 
-    private final ShardHost host;
+    private final HostResources host;
     private final ShardLives lives;
     private final DiskGuard disk;
+    private final SoleProcess alone;
+    private final FactExchange facts;
+    private final HostSpace space;
+    private final IdleTimeFile idleTimes;
+    private final Runnable checks;
     private long tickDueNanos = System.nanoTime();
     private long addressRevision;
     private boolean wasFull;
     private CompletableFuture<Void> closingStores = CompletableFuture.completedFuture(null);
 
-    HostTicks(ShardHost host, DiskGuard disk) {
+    /** @param checks the other work of each second */
+    HostTicks(
+            HostResources host,
+            ShardLives lives,
+            SoleProcess alone,
+            FactExchange facts,
+            HostSpace space,
+            IdleTimeFile idleTimes,
+            Runnable checks) {
         this.host = host;
-        this.lives = host.lives();
-        this.disk = disk;
+        this.lives = lives;
+        this.disk = host.disk();
+        this.alone = alone;
+        this.facts = facts;
+        this.space = space;
+        this.idleTimes = idleTimes;
+        this.checks = checks;
     }
 
     void start() {
@@ -65,7 +84,7 @@ final class HostTicks {
         }
         List<ServedReplicas.Served> active = lives.served().activity().active();
         tickDueNanos = now + active.size() * TICK_NANOS_PER_SHARD;
-        host.authority().exchange().noteAwake();
+        facts.noteAwake();
         disk.look();
         for (ServedReplicas.Served hosted : active) {
             hosted.shard().tick(now);
@@ -79,18 +98,17 @@ final class HostTicks {
                 lives.wantReopened(replica.descriptor().groupId());
             }
             if (replica.tick(now)) {
-                host.space().checkpoint(replica, replica.schedule());
+                space.checkpoint(replica, replica.schedule());
             }
         }
-        if (disk.hasRoom(REOPEN_BYTES) && !host.soleProcess().isRefused() && lives.beginsReopening(now)) {
+        if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
             host.executors().background().execute(lives::reopenWanted);
         }
     }
 
     private void watch() {
         countIdleTime();
-        host.comparisons().tick();
-        host.damaged().tick();
+        checks.run();
         long revision = host.addresses().revision();
         boolean full = disk.isFull();
         if (revision != addressRevision || full != wasFull) { // Both are part of every replica's status.
@@ -100,7 +118,7 @@ final class HostTicks {
         }
         long now = System.nanoTime();
         lives.served().activity().check(now).forEach(idle -> checkpointIfDue(idle, now));
-        host.space().release();
+        space.release();
         if (closingStores.isDone()) {
             closingStores = CompletableFuture.runAsync(
                     host.idleStores()::closeUnused, host.executors().background());
@@ -120,8 +138,8 @@ final class HostTicks {
             }
             readings.put(hosted.shard().descriptor().groupId(), time.reading());
         }
-        if (host.idleTimes().update(readings) && !disk.isFull()) {
-            host.executors().background().execute(host.idleTimes()::write);
+        if (idleTimes.update(readings) && !disk.isFull()) {
+            host.executors().background().execute(idleTimes::write);
         }
     }
 
@@ -134,7 +152,7 @@ final class HostTicks {
                                 hosted.shard().bytesSinceCheckpoint(),
                                 nowNanos,
                                 lives.served().all().size())) {
-            host.space().checkpoint(hosted.shard(), hosted.checkpoints());
+            space.checkpoint(hosted.shard(), hosted.checkpoints());
         }
     }
 }

@@ -41,6 +41,14 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
         return new SetAsideDirectory(settings.dataDirectory().toAbsolutePath().normalize());
     }
 
+    /** Returns the ids under which damaged replicas of a shard were set aside. */
+    List<String> ofDamageIn(ShardDescriptor shard) {
+        return kept().list().stream()
+                .filter(copy -> copy.stemsFromDamageIn(shard))
+                .map(SetAsideReplica::id)
+                .toList();
+    }
+
     /** Returns what is left of a closed replica's log. */
     ClosedGroup logOf(ShardDescriptor shard, ConsensusEngine engine) throws IOException {
         if (engine.holds(shard.groupId()) || shard.consensus().isMultiMaster()) {

@@ -6,7 +6,6 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.CombinableLog;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaRoster;
@@ -36,12 +35,14 @@ final class MultiMasterRebuild implements PeerTransport.Receiver {
     private static final int VERSION = 1;
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
     private final ReadableLogs readable;
     private final PeerTransport transport;
 
-    MultiMasterRebuild(ShardHost host, ReadableLogs readable) {
+    MultiMasterRebuild(HostResources host, ShardLives lives, ReadableLogs readable) {
         this.host = host;
+        this.lives = lives;
         this.readable = readable;
         this.transport = host.transportOf("combine");
         transport.serve(this);
@@ -50,40 +51,19 @@ final class MultiMasterRebuild implements PeerTransport.Receiver {
     /** As {@link ReplicaRecovery#combine}. */
     Optional<CombinableLog.Reach> run(ShardDescriptor shard, List<String> addresses, Optional<ReplicaRoster> roster)
             throws IOException {
-        ShardLives lives = host.lives();
         List<CombinableLog.Other> others = addresses.stream()
                 .<CombinableLog.Other>map(address -> request -> ask(address, shard.groupId(), request))
                 .toList();
-        synchronized (lives) {
-            lives.adopt(shard);
-            Optional<CombinableLog> log = damagedLog(shard.groupId());
-            if (log.isEmpty()) {
-                return Optional.empty();
-            }
-            Optional<StateCheckpoint> checkpoint = readable.intactCheckpoint(shard);
-            Optional<Bytes> position = positionOf(shard, checkpoint);
-            if (roster.isEmpty()) {
-                return Optional.of(log.get().preview(position, others));
-            }
-            host.damaged().requireCopy(shard);
-            CombinableLog.Reach reach =
-                    log.get().replace(position, others, host.settings().self(), roster.get());
-            deleteOthers(shard, checkpoint);
-            host.damaged().reopenRebuilt(shard);
-            return Optional.of(reach);
+        if (roster.isEmpty()) {
+            return lives.previewRebuild(
+                    shard, log -> log.preview(positionOf(shard, readable.intactCheckpoint(shard)), others));
         }
-    }
-
-    private Optional<CombinableLog> damagedLog(UUID group) throws IOException {
-        ShardLives lives = host.lives();
-        Optional<ShardDescriptor> closed = lives.descriptors().stream()
-                .filter(shard -> shard.groupId().equals(group)
-                        && lives.damage().isClosed(shard)
-                        && lives.damage().leaving(shard).isEmpty())
-                .findFirst();
-        return closed.isPresent() && lives.closedLog(closed.get()) instanceof ClosedGroup.Unordered log
-                ? log.combinable()
-                : Optional.empty();
+        return lives.rebuild(shard, log -> {
+            Optional<StateCheckpoint> checkpoint = readable.intactCheckpoint(shard);
+            CombinableLog.Reach reach = log.replace(positionOf(shard, checkpoint), others, host.self(), roster.get());
+            deleteOthers(shard, checkpoint);
+            return reach;
+        });
     }
 
     private Optional<Bytes> positionOf(ShardDescriptor shard, Optional<StateCheckpoint> checkpoint) throws IOException {
@@ -135,7 +115,7 @@ final class MultiMasterRebuild implements PeerTransport.Receiver {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        return damagedLog(request.getKey())
+                        return lives.damagedLog(request.getKey())
                                 .orElseThrow(() -> new IOException("its replica is no longer closed"))
                                 .answer(request.getValue());
                     } catch (IOException e) {

@@ -27,7 +27,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Applies the {@link Ruling} to this node's replicas, on all engines. A host that advertises no address has no facts, so its replicas
@@ -37,26 +39,37 @@ public final class NodeAuthority {
     /** How long silent nodes delay a start. The replicas wait longer for them. */
     private static final long START_SECONDS = 1;
 
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
+    private final RecoveryFile recovery;
+    private final Supplier<Optional<AddressExchange>> addressExchange;
     private final PeerId self;
     private final FactStore store;
     private final FactExchange exchange;
     private final StaleReplicas stale;
     private volatile Function<HostedShard, Optional<String>> restriction = replica -> Optional.empty();
 
-    NodeAuthority(ShardHost host) {
+    NodeAuthority(
+            HostResources host,
+            ShardLives lives,
+            RecoveryFile recovery,
+            Supplier<Optional<AddressExchange>> addressExchange,
+            Consumer<MultiMasterReplica> onHandedOver) {
         this.host = host;
+        this.lives = lives;
+        this.recovery = recovery;
+        this.addressExchange = addressExchange;
         this.self = host.settings().self();
         this.store = new FactStore(host.settings().dataDirectory());
         this.exchange =
                 new FactExchange(self, store, host.transportOf(FactExchange.PROTOCOL), System::nanoTime, this::wake);
-        this.stale = new StaleReplicas(host, this);
+        this.stale = new StaleReplicas(host, lives, this, onHandedOver);
     }
 
     /** Reads the stored facts and asks the known nodes, before this one listens. */
     CompletableFuture<Void> open(Set<String> contacts) throws IOException {
         store.load();
-        Set<PeerId> lost = host.soleProcess().recovery().lost();
+        Set<PeerId> lost = recovery.lost();
         store.add(ClusterFacts.ofLost(lost));
         host.transportOf(FactExchange.PROTOCOL).serve(exchange);
         return exchange.survey(contacts).completeOnTimeout(null, START_SECONDS, TimeUnit.SECONDS);
@@ -74,7 +87,7 @@ public final class NodeAuthority {
     }
 
     private void wake() {
-        host.addressExchange().ifPresent(AddressExchange::wake);
+        addressExchange.get().ifPresent(AddressExchange::wake);
     }
 
     public ClusterFacts facts() {
@@ -83,7 +96,7 @@ public final class NodeAuthority {
 
     /** Takes facts that were decided on this node, or read from its replica of the metadata. */
     public void learn(ClusterFacts more) {
-        if (host.addressExchange().isPresent() && store.add(more)) {
+        if (addressExchange.get().isPresent() && store.add(more)) {
             wake();
         }
     }
@@ -104,9 +117,10 @@ public final class NodeAuthority {
 
     /** Sets a replica aside if it has formed a second group, so that its log is neither deleted nor continued. */
     void setAsideIfRival(ShardId shard) throws IOException {
-        Optional<HostedShard> rival = host.find(shard).filter(replica -> rule(replica) == Ruling.WAIT_AS_RIVAL);
+        Optional<HostedShard> rival =
+                lives.served().replica(shard).filter(replica -> rule(replica) == Ruling.WAIT_AS_RIVAL);
         if (rival.isPresent()) {
-            host.setAside(rival.get().descriptor(), "it formed a second group after its removal from the shard");
+            lives.setAside(rival.get().descriptor(), "it formed a second group after its removal from the shard");
         }
     }
 
@@ -132,7 +146,7 @@ public final class NodeAuthority {
                             roster.version()));
         }
         ShardDescriptor shard = replica.descriptor();
-        boolean recovering = !host.soleProcess().recovery().plan().isEmpty();
+        boolean recovering = !recovery.plan().isEmpty();
         return new LocalReplica(self, shard.shard(), shard.generation(), voters, hasLeader, origin, recovering);
     }
 
@@ -188,20 +202,20 @@ public final class NodeAuthority {
 
     /** Returns true if no replica here is still to be set aside or to hand its writes over. */
     public boolean isSettled() {
-        return host.all().stream().map(this::rule).noneMatch(StaleReplicas::mustGo);
+        return lives.served().replicas().stream().map(this::rule).noneMatch(StaleReplicas::mustGo);
     }
 
     /** Returns what keeps the cluster from being healthy, in words for an operator. */
     public List<String> problems() {
         List<String> problems = new ArrayList<>();
-        for (HostedShard replica : host.all()) {
+        for (HostedShard replica : lives.served().replicas()) {
             Ruling ruling = rule(replica);
             if (StaleReplicas.mustGo(ruling) || ruling == Ruling.WAIT_AS_RIVAL || ruling == Ruling.WAIT_FOR_RECOVERY) {
                 problems.add(ruling.describe(replica.descriptor(), self.node())
                         + stale.failureOf(replica).map(why -> ": " + why).orElse(""));
             }
         }
-        if (!host.soleProcess().recovery().plan().isEmpty()) {
+        if (!recovery.plan().isEmpty()) {
             problems.add(
                     "a recovery has not finished on " + self.node()
                             + "; unless it is running, repeat 'quorate recover' with the same lost nodes, or 'quorate salvage rebuild'");

@@ -5,15 +5,12 @@ import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.engine.ClosedGroup;
-import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.recovery.CombinedLog;
-import io.quorate.wal.recovery.LogExtent;
 import io.quorate.wal.recovery.LogGap;
 import io.quorate.wal.recovery.LogSalvage;
 import io.quorate.wal.recovery.ReadableLog;
@@ -50,23 +47,25 @@ final class ReadableLogs implements PeerTransport.Receiver {
         default void skipped(LogGap gap) {}
     }
 
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
     private final PeerTransport transport;
 
-    ReadableLogs(ShardHost host) {
+    ReadableLogs(HostResources host, ShardLives lives) {
         this.host = host;
+        this.lives = lives;
         this.transport = host.transportOf("salvage");
         transport.serve(this);
     }
 
     /** Reads all of this node's replica; empty if it has none of that generation. */
     Optional<ReadableLog> describe(ShardDescriptor shard) throws IOException {
-        ShardLives lives = host.lives();
         OfferedShards.checkStored(host.settings(), shard);
         lives.adopt(shard);
-        Optional<ShardDescriptor> stored = lives.descriptors().stream()
-                .filter(found -> found.groupId().equals(shard.groupId()))
-                .findFirst();
+        Optional<ShardDescriptor> stored = lives.table()
+                .fileOf(shard.groupId())
+                .filter(ShardFile::isStored)
+                .map(ShardFile::descriptor);
         if (stored.isEmpty()) {
             return Optional.empty();
         }
@@ -81,7 +80,8 @@ final class ReadableLogs implements PeerTransport.Receiver {
                 spans.add(new CombinedLog.Span(epoch, index, index));
             }
         });
-        return Optional.of(new ReadableLog(lives.damage().isClosed(shard), startOf(stored.get()), spans));
+        return Optional.of(new ReadableLog(
+                lives.table().stateOf(shard).has(ReplicaState.Mark.QUARANTINED), startOf(stored.get()), spans));
     }
 
     private Optional<ReadableLog.Start> startOf(ShardDescriptor shard) throws IOException {
@@ -118,24 +118,7 @@ final class ReadableLogs implements PeerTransport.Receiver {
 
     /** An open replica may deliver earlier entries first. */
     private void read(UUID group, long afterIndex, IntactOnly into) throws IOException {
-        ShardLives lives = host.lives();
-        synchronized (lives) {
-            Optional<ConsensusGroup> open = lives.served()
-                    .find(group)
-                    .map(replica -> replica.shard().group())
-                    .filter(found -> found.status() != ConsensusGroup.Status.CLOSED);
-            ShardDescriptor shard = lives.file(group).descriptor();
-            if (open.isPresent()) {
-                LogSalvage log = open.get().salvage();
-                LogExtent extent = log.extent();
-                log.merge(0, Math.max(extent.first() - 1, Math.min(afterIndex, extent.committed())), List.of(), into);
-            } else if (lives.damage().isClosed(shard) && lives.closedLog(shard) instanceof ClosedGroup.Ordered log) {
-                log.replay(afterIndex, into);
-            } else {
-                throw new IOException(
-                        "its replica of " + shard.shard() + " is closed, but not damaged; restart the node");
-            }
-        }
+        lives.readLog(group, afterIndex, into);
     }
 
     /** Delivers a combined log, whose pieces name the addresses of their nodes. */

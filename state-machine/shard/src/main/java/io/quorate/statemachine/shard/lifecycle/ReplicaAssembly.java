@@ -21,7 +21,7 @@ import java.util.function.Function;
 
 /** Puts together what serves a shard, when its engine is about to open its group. */
 record ReplicaAssembly(
-        HostSettings config, HostDirectory directory, NodeContext node, IdleStores idleStores, DeferredChecks checks) {
+        HostSettings config, HostDirectory directory, NodeContext node, IdleStores idleStores, ReplicaChecks checks) {
     ServedReplicas.Served of(
             ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
         ShardDescriptor descriptor = file.descriptor();

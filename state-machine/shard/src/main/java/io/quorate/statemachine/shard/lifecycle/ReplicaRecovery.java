@@ -96,7 +96,10 @@ public final class ReplicaRecovery {
     /** The checksums of a merged log, and the group that it is of. */
     public record MergedChain(UUID group, LogChain log) {}
 
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
+    private final SoleProcess alone;
+    private final Bootstrap bootstrap;
     private final SurvivorLogs logs;
     private final MergedLogs mergedLogs;
     private final ReadableLogs readable;
@@ -110,26 +113,36 @@ public final class ReplicaRecovery {
         void deliver(Position after, LogSalvage.Entries into) throws IOException;
     }
 
+    /** Opens a new generation, and begins its first election. */
+    private interface Bootstrap {
+        void begin(ShardDescriptor next, Optional<String> firstState) throws IOException;
+    }
+
     /** Begins to answer other survivors' reads of this node's logs. */
-    public ReplicaRecovery(ShardHost host) {
-        this.host = host;
+    public ReplicaRecovery(ShardHost shards) {
+        this.host = shards.resources();
+        this.lives = shards.lives();
+        this.alone = shards.soleProcess();
+        this.bootstrap = (next, firstState) -> {
+            shards.found(next, firstState);
+            shards.leadFirst(next.groupId());
+        };
         this.mergedLogs = new MergedLogs(host.settings().dataDirectory());
         PeerTransport transport = host.transportOf("recovery");
-        this.logs = new SurvivorLogs(
-                transport, host.lives().served(), host.executors().readers());
+        this.logs = new SurvivorLogs(transport, lives.served(), host.executors().readers());
         transport.serve(logs);
-        this.readable = new ReadableLogs(host);
-        this.multiMaster = new MultiMasterRebuild(host, readable);
+        this.readable = new ReadableLogs(host, lives);
+        this.multiMaster = new MultiMasterRebuild(host, lives, readable);
     }
 
     public RecoveryFile file() {
-        return host.soleProcess().recovery();
+        return alone.recovery();
     }
 
     /** Returns those of the peers that answer this node. */
     public Set<PeerId> reachable(Set<Peer> peers) {
         Map<Peer, CompletableFuture<Boolean>> asked =
-                peers.stream().collect(Collectors.toMap(peer -> peer, host.soleProcess()::answers));
+                peers.stream().collect(Collectors.toMap(peer -> peer, alone::answers));
         return peers.stream()
                 .filter(peer -> asked.get(peer).join())
                 .map(Peer::id)
@@ -139,7 +152,7 @@ public final class ReplicaRecovery {
     /** Returns the rosters of the gossip shards here. */
     public Map<ShardId, ReplicaRoster> rosters() {
         Map<ShardId, ReplicaRoster> rosters = new HashMap<>();
-        host.lives().served().multiMaster().forEach(replica -> replica.group()
+        lives.served().multiMaster().forEach(replica -> replica.group()
                 .roster()
                 .ifPresent(roster -> rosters.put(replica.descriptor().shard(), roster)));
         return rosters;
@@ -148,8 +161,8 @@ public final class ReplicaRecovery {
     /** Describes every replica on this node. */
     public List<SurvivingReplica> replicas() throws IOException {
         List<SurvivingReplica> all = new ArrayList<>();
-        for (ShardDescriptor shard : host.lives().descriptors()) {
-            HostedShard hosted = host.find(shard.shard()).orElse(null);
+        for (ShardDescriptor shard : lives.table().descriptors()) {
+            HostedShard hosted = lives.served().replica(shard.shard()).orElse(null);
             if (hosted instanceof MultiMasterReplica replica) {
                 long version =
                         replica.group().roster().map(ReplicaRoster::version).orElse(0L);
@@ -168,8 +181,8 @@ public final class ReplicaRecovery {
                                 .filter(Slot::holdsBack)
                                 .map(Slot::name)
                                 .toList()));
-            } else if (host.lives().file(shard.groupId()).state() == ShardFile.State.OPEN
-                    && !host.lives().damage().isClosed(shard)) {
+            } else if (lives.file(shard.groupId()).state() == ShardFile.State.OPEN
+                    && !lives.table().stateOf(shard).has(ReplicaState.Mark.QUARANTINED)) {
                 all.add(SurvivingReplica.closed(host.settings().self(), shard));
             }
         }
@@ -253,7 +266,7 @@ public final class ReplicaRecovery {
     }
 
     private boolean isOpen(ShardId shard) {
-        return host.find(shard).orElse(null) instanceof ShardReplica old
+        return lives.served().replica(shard).orElse(null) instanceof ShardReplica old
                 && old.group().status() != ConsensusGroup.Status.CLOSED;
     }
 
@@ -323,7 +336,7 @@ public final class ReplicaRecovery {
 
     /** Returns the stored replica that a generation is to replace, if there is one. */
     private Optional<ShardDescriptor> predecessor(ShardDescriptor next) {
-        return host.lives().descriptors().stream()
+        return lives.table().descriptors().stream()
                 .filter(old -> old.shard().equals(next.shard())
                         && old.generation().recovered().equals(next.generation()))
                 .findFirst();
@@ -335,14 +348,12 @@ public final class ReplicaRecovery {
         if (sealed.isEmpty() && !hasBegun(next)) {
             throw new IOException("no state is sealed for generation " + next.generation());
         }
-        host.found(next, sealed);
-        host.leadFirst(next.groupId());
+        bootstrap.begin(next, sealed);
     }
 
     /** Bootstraps a generation without any state; may be repeated. */
     public synchronized void beginEmpty(ShardDescriptor next) throws IOException {
-        host.found(next, Optional.empty());
-        host.leadFirst(next.groupId());
+        bootstrap.begin(next, Optional.empty());
     }
 
     /**
@@ -352,7 +363,7 @@ public final class ReplicaRecovery {
      */
     public synchronized void noteMerged(ShardDescriptor next, OptionalLong index) throws IOException {
         if (isOpen(next.shard())
-                && host.find(next.shard()).orElse(null) instanceof ShardReplica old
+                && lives.served().replica(next.shard()).orElse(null) instanceof ShardReplica old
                 && (index.isPresent()
                         || old.descriptor().generation().recovered().equals(next.generation()))) {
             mergedLogs.record(
@@ -370,15 +381,10 @@ public final class ReplicaRecovery {
     /** Deletes or sets aside the replicas that these generations have replaced, and forgets the plan; may be repeated. */
     public synchronized void finish(List<ShardDescriptor> rebuilt) throws IOException {
         for (ShardDescriptor next : rebuilt) {
-            synchronized (
-                    host.lives()) { // The node must not join the new generation between the check and the removal.
-                if (!hasBegun(next)) {
-                    host.lives().remove(next.shard(), next.generation(), Optional.empty());
-                }
-            }
+            lives.removeUnlessBegun(next);
             discardMergedCopies(next);
         }
-        host.damaged().dropSharedRemains();
+        lives.dropSharedRemains();
         chains.clear();
         mergedLogs.clear();
         file().write(Set.of(), "");
@@ -404,14 +410,13 @@ public final class ReplicaRecovery {
     }
 
     private boolean hasBegun(ShardDescriptor next) {
-        return host.lives().descriptors().stream()
-                .anyMatch(shard -> shard.groupId().equals(next.groupId()));
+        return lives.table().stateOf(next).isStored();
     }
 
     private ServedReplicas.Served served(ShardId shard) throws IOException {
-        return host.find(shard)
-                .flatMap(replica ->
-                        host.lives().served().find(replica.descriptor().groupId()))
+        return lives.served()
+                .replica(shard)
+                .flatMap(replica -> lives.served().find(replica.descriptor().groupId()))
                 .filter(replica -> !replica.driver().state().isWitness())
                 .orElseThrow(() -> new IOException("this node has no data of shard " + shard));
     }
@@ -431,7 +436,7 @@ public final class ReplicaRecovery {
                 OwnStores.bind(host.settings().applications().apply(shard.application()), store),
                 SessionLimits.FEATURE_LEVEL_1,
                 new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
-                host.lives().marks(shard.groupId()),
+                lives.marks(shard.groupId()),
                 EntryJournal.NONE);
         state.checkVersions();
         state.checkSkips();

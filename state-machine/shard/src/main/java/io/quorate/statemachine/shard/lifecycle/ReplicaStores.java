@@ -19,10 +19,10 @@ final class ReplicaStores implements StateStoreFactory, CheckpointStorage.Checks
     private final ShardDescriptor shard;
     private final StateStoreFactory plain;
     private final Path running;
-    private final DeferredChecks checks;
+    private final ReplicaChecks checks;
     private volatile boolean openedBefore;
 
-    ReplicaStores(ShardDescriptor shard, StateStoreFactory plain, Path running, DeferredChecks checks) {
+    ReplicaStores(ShardDescriptor shard, StateStoreFactory plain, Path running, ReplicaChecks checks) {
         this.shard = shard;
         this.plain = plain;
         this.running = running;

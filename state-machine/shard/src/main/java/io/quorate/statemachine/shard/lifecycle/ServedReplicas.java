@@ -34,7 +34,7 @@ public final class ServedReplicas {
 
     private final PeerId self;
     private final AdmittedGroups groups;
-    private final ActiveReplicas activity = new ActiveReplicas();
+    private final ActiveReplicas activity;
 
     /** By group. A replica is added when its engine attaches it. */
     private final Map<UUID, Served> served = new ConcurrentHashMap<>();
@@ -48,7 +48,8 @@ public final class ServedReplicas {
     /** The keys of {@link #served} by engine, and those of groups that failed to open. */
     private final Map<String, Set<UUID>> byEngine = new ConcurrentHashMap<>();
 
-    ServedReplicas(PeerId self, AdmittedGroups groups) {
+    ServedReplicas(PeerId self, AdmittedGroups groups, ActiveReplicas activity) {
+        this.activity = activity;
         this.self = self;
         this.groups = groups;
     }
@@ -220,9 +221,8 @@ public final class ServedReplicas {
         }
     }
 
-    /** Closes a shard's group and forgets its replica. */
-    void remove(ShardDescriptor shard) throws IOException {
-        close(shard);
+    /** Forgets a replica that is closed. */
+    void unlist(ShardDescriptor shard) {
         replace(shard.groupId(), Optional.empty());
         byEngine.values().forEach(ids -> ids.remove(shard.groupId()));
         Optional.ofNullable(multiMaster.remove(shard.groupId())).ifPresent(activity::noteChange);

@@ -61,6 +61,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private final HostSettings settings;
     private final HostDirectory directory;
+    private final HostResources resources;
     private final Engines engines;
     private final NodeExecutors executors;
     private final AddressBook addresses = new AddressBook();
@@ -74,6 +75,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final ShardLives lives;
     private final SoleProcess alone;
     private final NodeAuthority authority;
+    private final ReplicaChecks checks;
     private final DamagedReplicas damaged;
     private volatile Consumer<MultiMasterReplica> handOverListener = replica -> {};
     private final ReplicaComparisons comparisons;
@@ -86,12 +88,14 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.settings = settings;
         Path root = HostDirectory.locate(settings.dataDirectory());
         this.directory = new HostDirectory(root, settings.cluster());
-        this.engines = new Engines(Engines.discover(raft), directory, name -> new HostContext(this, name));
+        this.engines = new Engines(Engines.discover(raft), directory, this::contextOf);
         this.executors = NodeExecutors.create(settings.self().node().value());
         this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses);
         this.transport = new EngineTransport(settings.cluster(), settings.connect(), executors.threads());
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
         this.idleStores = new IdleStores(disk::isFull);
+        this.resources =
+                new HostResources(settings, directory, disk, idleStores, executors, addresses, peers, transport);
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
@@ -111,13 +115,15 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.lives = new ShardLives(
                 settings,
                 directory,
-                new AdmittedGroups(this::checkNotRefused, engines::of),
+                engines,
+                this::checkNotRefused,
                 preloads,
                 new LastCopies(settings, directory, this::contacts),
                 this::serve);
         this.space = new HostSpace(settings.self(), directory, disk, lives.served());
-        this.authority = new NodeAuthority(this);
-        this.damaged = new DamagedReplicas(this, disk);
+        this.authority = new NodeAuthority(resources, lives, recovery, this::addressExchange, this::handedOver);
+        this.checks = new ReplicaChecks(resources, lives);
+        this.damaged = new DamagedReplicas(resources, lives, checks, authority::facts);
         this.alone = new SoleProcess(
                 settings,
                 recovery,
@@ -136,19 +142,28 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public void start() throws IOException {
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
-        lives.read(engines);
+        lives.read();
         disk.look();
         SharedFiles.dropDamaged(settings.dataDirectory(), settings.self());
         alone.check();
         PeerService service = new PeerService(settings, lives, alone, executors, raft, () -> stopping);
-        comparisons.start(lives.descriptors());
+        comparisons.start(lives.table().descriptors());
         raft.listen(List.of(
                 new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
         lives.recover(executors.threads());
-        damaged.deferred().start();
-        new HostTicks(this, disk).start();
+        checks.start();
+        new HostTicks(resources, lives, alone, authority.exchange(), space, idleTimes, this::check).start();
         alone.start(executors.scheduler());
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
+    }
+
+    private HostContext contextOf(String engine) {
+        return new HostContext(resources, lives, this::serveMultiMaster, engine);
+    }
+
+    private void check() {
+        comparisons.tick();
+        damaged.tick();
     }
 
     public ServedReplicas served() {
@@ -179,7 +194,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     public DeletionProofs proofs() {
-        return new DeletionProofs(this);
+        return new DeletionProofs(resources, lives, authority, comparisons);
     }
 
     public ReplicaComparisons comparisons() {
@@ -192,8 +207,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
-        ServedReplicas.Served served = new ReplicaAssembly(
-                        settings, directory, nodeContext(), idleStores, damaged.deferred())
+        ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext(), idleStores, checks)
                 .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
         idleTimes.find(id).ifPresent(served.shard().time()::offer);
         served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
@@ -202,9 +216,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     /** Serves a replica of a shard without a leader, and returns its store. */
-    ReplicaStore serveMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
+    private ReplicaStore serveMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
         UUID id = shard.groupId();
-        ReplicaStores stores = damaged.deferred().storesOf(shard);
+        ReplicaStores stores = checks.storesOf(shard);
         CheckpointedStore store = new CheckpointedStore(
                 stores, directory.live(id), directory.checkpoints(id), disk, new ReplicaHealth(shard.consensus()));
         store.useChecks(stores);
@@ -404,16 +418,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return lives.served().replicas();
     }
 
-    HostSettings settings() {
-        return settings;
-    }
-
-    HostDirectory directory() {
-        return directory;
-    }
-
-    IdleTimeFile idleTimes() {
-        return idleTimes;
+    HostResources resources() {
+        return resources;
     }
 
     SoleProcess soleProcess() {
@@ -424,13 +430,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return lives;
     }
 
-    GrpcPeerCalls peers() {
-        return peers;
-    }
-
     /** Returns a transport on this node's port for an engine or another protocol. */
     public PeerTransport transportOf(String protocol) {
-        return transport.forEngine(protocol, addresses::addressOf);
+        return resources.transportOf(protocol);
     }
 
     /** Returns where the cluster's peers are now. */
@@ -462,7 +464,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public void close() throws IOException {
         stopping = true;
         authority.close();
-        damaged.close();
+        checks.close();
+        lives.stop();
         lives.served().replicas().forEach(HostedShard::close);
         ClosingGroups.awaitAnswers(
                 lives.served().all().stream().map(ServedReplicas.Served::shard).toList());

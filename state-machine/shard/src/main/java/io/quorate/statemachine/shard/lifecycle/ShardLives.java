@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.concurrent.ParallelSteps;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.shard.apply.ChainListener;
@@ -10,70 +11,74 @@ import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.apply.SkipRefusedException;
 import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.lifecycle.ReplicaState.Event;
+import io.quorate.statemachine.shard.lifecycle.ReplicaState.Mark;
+import io.quorate.statemachine.shard.lifecycle.ReplicaState.Stage;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
-import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ClosedGroup;
+import io.quorate.wal.engine.CombinableLog;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.recovery.LogExtent;
+import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The lives of shards on this node: which are served, how one begins, ends, and is opened again. Each step is in the shard's file
- * before it is done, so that a crash in between is resumed. A shard has one life at a time here. Thread-safe; one change at a time,
- * and each blocks.
+ * Owns the state of this node's replicas: it alone opens, closes, rebuilds, sets aside and deletes them, and each step needs the consent of
+ * the table in {@link ReplicaState}. A step is in the shard's file before it is done, so that a crash in between is resumed. A shard has one
+ * generation at a time here.
+ *
+ * <p>Thread-safe. The synchronized methods make one change at a time and block; no other class takes this monitor. The other methods
+ * never wait for it, because a change waits for the threads of engines and replicas that call them.
  */
 final class ShardLives {
+    static final String NO_FILE = "its file in the directory 'shards' is damaged or gone";
     private static final Logger log = LoggerFactory.getLogger(ShardLives.class);
     private static final int OPENING_THREADS = 4;
 
+    /** What a former member's replica held when it was closed for its deletion. */
+    record Release(String id, HeldWrites held) {}
+
+    /** Work on the log of a quarantined gossip replica. */
+    interface LogWork<T> {
+        T on(CombinableLog damaged) throws IOException;
+    }
+
     private final HostSettings config;
     private final HostDirectory directory;
-    private final AdmittedGroups groups;
+    private final Engines engines;
     private final PreloadTable preloads;
     private final LastCopies copies;
     private final BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes;
     private final ServedReplicas served;
-
-    private final Map<UUID, ShardFile> files = new ConcurrentHashMap<>();
-
-    /** The keys that each shard has or had in {@link #files}. */
-    private final Map<ShardId, Set<UUID>> groupsByName = new ConcurrentHashMap<>();
-
+    private final ReplicaTable table = new ReplicaTable();
     private final Reopening reopening = new Reopening();
-
     private final DamageRecords damage;
-
-    /** The ids of the copies that were made of damaged replicas since the start, by group; guarded by this. */
-    private final Map<UUID, String> copied = new HashMap<>();
-
-    /** What each former member held when it was closed for its deletion. Opening the replica ends that. */
-    private final Map<UUID, HeldWrites> releasing = new ConcurrentHashMap<>();
+    private volatile boolean stopping;
 
     private final Reopening.Groups reopened = new Reopening.Groups() {
         @Override
@@ -96,37 +101,79 @@ final class ShardLives {
     ShardLives(
             HostSettings config,
             HostDirectory directory,
-            AdmittedGroups groups,
+            Engines engines,
+            AdmittedGroups.Permission permission,
             PreloadTable preloads,
             LastCopies copies,
             BiFunction<ShardFile, Function<ReplicaDriver, ConsensusGroup>, Served> makes) {
         this.config = config;
         this.directory = directory;
-        this.groups = groups;
+        this.engines = engines;
         this.preloads = preloads;
         this.copies = copies;
         this.makes = makes;
-        this.damage = new DamageRecords(config.self(), directory.shardFiles());
-        this.served = new ServedReplicas(config.self(), groups);
+        this.damage = new DamageRecords(config.self(), directory.shardFiles(), table);
+        AdmittedGroups.Permission whileRunning = () -> {
+            permission.check();
+            checkRunning();
+        };
+        this.served = new ServedReplicas(
+                config.self(), new AdmittedGroups(whileRunning, engines::of), new ActiveReplicas(this::offer));
     }
 
     /** Reads what is to be served; before any group is opened. */
-    void read(Engines engines) throws IOException {
-        new StoredShards(config, directory, engines, damage, files).read();
-        files.values().forEach(this::put);
-        for (ShardDescriptor shard : descriptors()) {
-            if (files.get(shard.groupId()).state() == ShardFile.State.OPEN) {
+    void read() throws IOException {
+        Map<UUID, String> damaged = new HashMap<>();
+        new StoredShards(config, directory, engines, damage, table, damaged).read();
+        damaged.forEach((group, what) -> quarantine(file(group), Event.QUARANTINE, what));
+        for (ShardDescriptor shard : table.descriptors()) {
+
+            resumeLeaving(shard);
+            offer(shard.groupId(), Event.LEAVE_FAILED);
+            if (table.stateOf(shard).stage() == Stage.OPEN) {
                 OfferedShards.checkStored(config, shard);
             }
         }
     }
 
+    private void resumeLeaving(ShardDescriptor shard) {
+        damage.storedLeaving(shard).ifPresent(reason -> send(shard, Event.LEAVE, reason));
+    }
+
+    private void quarantine(ShardFile file, Event event, String what) {
+        log.error(
+                "[{}/{}] is damaged, and is not served until it is repaired: {}",
+                config.self(),
+                file.descriptor().shard(),
+                what);
+        table.send(file, event, SetAsideReplica.DAMAGED + what);
+    }
+
+    private void send(ShardDescriptor shard, Event event, String detail) {
+        table.send(file(shard.groupId()), event, detail);
+    }
+
+    private void send(ShardDescriptor shard, Event event) {
+        send(shard, event, "");
+    }
+
+    private boolean offer(UUID group, Event event) {
+        return table.offer(group, event, "").isPresent();
+    }
+
+    /** Makes an event durable, if the table allows it, and then applies it. */
+    private void record(Event event, ShardFile file) throws IOException {
+        table.check(file, event, "");
+        directory.write(file);
+        table.send(file, event, "");
+    }
+
+    ReplicaTable table() {
+        return table;
+    }
+
     ShardFile file(UUID group) {
-        ShardFile file = files.get(group);
-        if (file == null) {
-            throw directory.noShardFile(group);
-        }
-        return file;
+        return table.fileOf(group).orElseThrow(() -> directory.noShardFile(group));
     }
 
     /** An engine asks for the replica of a group that it opens. */
@@ -146,35 +193,25 @@ final class ShardLives {
 
     /** Returns the engine that replicates a shard. */
     ConsensusEngine engine(ShardDescriptor shard) throws IOException {
-        return groups.engines().of(shard);
-    }
-
-    /** Of the shards that this node has, whether opened or not. */
-    Collection<ShardDescriptor> descriptors() {
-        return files.values().stream()
-                .filter(ShardFile::isStored)
-                .map(ShardFile::descriptor)
-                .toList();
+        return engines.of(shard);
     }
 
     /** Returns the stored shards that are not open, or have no leader by design. */
     List<ShardDescriptor> withoutOrderedReplica() {
-        return files.size() == served.all().size()
+        return table.size() == served.all().size()
                 ? List.of()
-                : files.entrySet().stream()
-                        .filter(file -> served.find(file.getKey()).isEmpty()
-                                && file.getValue().isStored())
-                        .map(file -> file.getValue().descriptor())
+                : table.descriptors().stream()
+                        .filter(shard -> served.find(shard.groupId()).isEmpty())
                         .toList();
     }
 
     /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
     synchronized void recover(ThreadOwner threads) throws IOException {
         List<ParallelSteps.Step> openings = new ArrayList<>();
-        for (ShardDescriptor shard : descriptors()) {
-            ShardFile file = files.get(shard.groupId());
+        for (ShardDescriptor shard : table.descriptors()) {
+            ShardFile file = file(shard.groupId());
             ConsensusEngine engine = engine(shard);
-            if (damage.isClosed(shard) || !engine.holds(shard.groupId())) {
+            if (table.stateOf(shard).has(Mark.QUARANTINED) || !engine.holds(shard.groupId())) {
                 continue; // CREATING: its creator asks again
             }
             if (!served.contains(shard.groupId()) && engine.opensInParallel()) {
@@ -184,6 +221,8 @@ final class ShardLives {
             } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
                 // crashed before its first configuration entry: Ratis forgot the members, the vote is kept
                 reopen(file);
+            } else if (offer(shard.groupId(), Event.OPEN)) { // Ratis has opened its groups with the port.
+                send(shard, Event.OPENED);
             }
         }
         ParallelSteps.run(threads.tasks(config.self().node() + "-open", Stop.FINISH), OPENING_THREADS, openings);
@@ -191,17 +230,44 @@ final class ShardLives {
 
     private void openUnlessDamaged(ShardFile file) throws IOException {
         try {
-            served.open(file);
+            openGroup(file);
         } catch (IOException | RuntimeException e) {
             if (!DiskErrors.isDamage(e)) {
                 throw e;
             }
-            damage.close(file.descriptor(), e.getMessage());
+            quarantine(file, Event.QUARANTINE, e.getMessage());
         }
     }
 
+    private void openGroup(ShardFile file) throws IOException {
+        send(file.descriptor(), Event.OPEN);
+        try {
+            served.open(file);
+            send(file.descriptor(), Event.OPENED);
+        } finally {
+            offer(file.descriptor().groupId(), Event.FAILED);
+        }
+    }
+
+    /** Closes a group. Its replica can still be found, and says what is wrong with it. */
+    private void closeGroup(ShardDescriptor shard) throws IOException {
+        served.close(shard);
+        send(shard, Event.CLOSED);
+    }
+
+    private void closeAndUnlist(ShardDescriptor shard) throws IOException {
+        closeGroup(shard);
+        served.unlist(shard);
+    }
+
+    private Optional<ConsensusGroup> openGroupOf(UUID group) {
+        return served.find(group)
+                .map(replica -> replica.shard().group())
+                .filter(found -> found.status() != ConsensusGroup.Status.CLOSED);
+    }
+
     private void checkMayOpen(ShardDescriptor shard) throws IOException {
-        Optional<String> reason = damage.reasonToKeep(shard);
+        Optional<String> reason = table.stateOf(shard).reasonToKeep();
         if (reason.isPresent()) {
             throw new IOException("the replica of " + shard.shard() + " stays closed until 'quorate repair' has run: "
                     + reason.get());
@@ -210,15 +276,18 @@ final class ShardLives {
 
     /** Takes the cluster's description of a replica whose shard file is damaged or gone, so that the replica can be set aside. */
     synchronized void adopt(ShardDescriptor shard) {
-        if (damage.lacksFile(shard) && lives(shard.shard()).isEmpty()) {
-            damage.close(shard, DamagedReplicas.NO_FILE);
-            put(new ShardFile(directory.asStored(shard), ShardFile.State.OPEN, false, Optional.empty()));
+        if (damage.lacksFile(shard) && table.filesOf(shard.shard()).isEmpty()) {
+            quarantine(
+                    new ShardFile(directory.asStored(shard), ShardFile.State.OPEN, false, Optional.empty()),
+                    Event.ADOPT,
+                    NO_FILE);
+            resumeLeaving(shard);
         }
     }
 
     /** As {@link ShardHost#reopen}. */
     synchronized void reopen(ShardId shard) throws IOException {
-        for (ShardFile file : lives(shard)) {
+        for (ShardFile file : table.filesOf(shard)) {
             if (file.state() == ShardFile.State.OPEN) {
                 reopen(file);
             }
@@ -228,17 +297,17 @@ final class ShardLives {
     /** Where it fails, it is tried again until it works: nobody else would, and the shard would stay closed until a restart. */
     private void reopen(ShardFile file) throws IOException {
         UUID group = file.descriptor().groupId();
-        releasing.remove(group);
+        offer(group, Event.END_RELEASE);
         reopening.done(group);
         checkMayOpen(file.descriptor());
         try {
-            served.close(file.descriptor());
+            closeGroup(file.descriptor());
             directory.checkHeld(file, engine(file.descriptor()));
-            served.open(file);
-            damage.reopened(file.descriptor());
+            openGroup(file);
+            noteFinding(file.descriptor(), Event.REOPENED, "");
         } catch (IOException | RuntimeException e) {
             if (DiskErrors.isDamage(e)) {
-                damage.found(file.descriptor(), Optional.of(e.getMessage()));
+                noteFinding(file.descriptor(), Event.FOUND_DAMAGE, e.getMessage());
             }
             reopening.want(group);
             throw e;
@@ -260,17 +329,17 @@ final class ShardLives {
     }
 
     private String nameOf(UUID group) {
-        return Optional.ofNullable(files.get(group))
+        return table.fileOf(group)
                 .map(file -> file.descriptor().shard().value())
                 .orElse(group.toString());
     }
 
     /** Opens what ran out of space, must not lead, or could not be opened; says why if it must be tried again. */
     private synchronized Optional<String> tryToReopen(UUID group) {
-        ShardFile file = files.get(group);
-        if (file == null || file.state() != ShardFile.State.OPEN) {
+        if (stopping || table.stateOf(group).stage() != Stage.OPEN) {
             return Optional.empty();
         }
+        ShardFile file = file(group);
         try {
             reopen(file);
             log.info("[{}/{}] opened anew", config.self(), file.descriptor().shard());
@@ -292,13 +361,8 @@ final class ShardLives {
         if (shard == null) {
             marks(group).put(mark);
         } else if (shard.skips().settle(mark)) {
-            log.info(
-                    "[{}/{}] goes on: entry {} is {}",
-                    config.self(),
-                    files.get(group).descriptor().shard(),
-                    mark.lsn(),
-                    mark.state());
-            reopen(files.get(group));
+            log.info("[{}/{}] goes on: entry {} is {}", config.self(), nameOf(group), mark.lsn(), mark.state());
+            reopen(file(group));
         }
     }
 
@@ -315,9 +379,9 @@ final class ShardLives {
     synchronized void preload(ShardDescriptor descriptor) throws IOException {
         OfferedShards.check(config, descriptor);
         checkMayFound(descriptor);
-        if (!files.containsKey(descriptor.groupId())) {
+        if (table.stateOf(descriptor).allows(Event.PRELOAD)) {
             endOtherLives(descriptor);
-            note(new ShardFile(descriptor, ShardFile.State.PRELOADING, false, Optional.empty()));
+            record(Event.PRELOAD, new ShardFile(descriptor, ShardFile.State.PRELOADING, false, Optional.empty()));
         }
         if (hasBegun(descriptor)) {
             throw new IOException("shard " + descriptor.shard() + " has begun here already");
@@ -335,31 +399,17 @@ final class ShardLives {
     }
 
     private boolean hasBegun(ShardDescriptor descriptor) {
-        ShardFile known = files.get(descriptor.groupId());
-        return known != null && known.state() != ShardFile.State.PRELOADING;
+        ReplicaState state = table.stateOf(descriptor);
+        return state.isStored() || state.isRemoved();
     }
 
     private void checkMayFound(ShardDescriptor descriptor) throws IOException {
         adopt(descriptor);
-        ShardFile known = files.get(descriptor.groupId());
         OfferedShards.checkFounder(config, descriptor);
-        if (known != null && (known.state() == ShardFile.State.REMOVING || known.state() == ShardFile.State.REMOVED)) {
+        if (table.stateOf(descriptor).isRemoved()) {
             throw new IOException(config.self() + " was removed from shard " + descriptor.shard() + " generation "
                     + descriptor.generation() + " and cannot found it again; add it as a peer");
         }
-    }
-
-    void note(ShardFile file) throws IOException {
-        directory.write(file);
-        put(file);
-    }
-
-    private void put(ShardFile file) {
-        UUID group = file.descriptor().groupId();
-        groupsByName
-                .computeIfAbsent(file.descriptor().shard(), absent -> new CopyOnWriteArraySet<>())
-                .add(group);
-        files.put(group, file);
     }
 
     /** As {@link ShardHost#join(ShardDescriptor, Optional)}. */
@@ -373,50 +423,46 @@ final class ShardLives {
     private void open(ShardDescriptor descriptor, boolean founds) throws IOException {
         OfferedShards.check(config, descriptor);
         adopt(descriptor);
-        if (files.containsKey(descriptor.groupId())) {
-            checkMayOpen(descriptor);
+        checkMayOpen(descriptor);
+        UUID group = descriptor.groupId();
+        ReplicaState state = table.stateOf(group);
+        if (state.isStored()) {
+            OfferedShards.checkSameKind(config, file(group).descriptor(), descriptor);
         }
-        ShardFile known = files.get(descriptor.groupId());
-        if (known != null && (known.state() == ShardFile.State.OPEN || known.state() == ShardFile.State.CREATING)) {
-            OfferedShards.checkSameKind(config, known.descriptor(), descriptor);
-        }
-        if (known != null && known.state() == ShardFile.State.OPEN) {
+        if (state.stage() == Stage.OPEN) {
             if (!served.contains(descriptor.groupId())) {
-                reopen(known); // its removal broke off before anything was deleted
+                reopen(file(group)); // its removal broke off before anything was deleted
             } else if (!founds
                     && engine(descriptor) instanceof PortEngine port
                     && port.hasClosed(descriptor.groupId())
                     && served.health(descriptor.groupId())
                             .filter(ReplicaHealth::isLogBroken)
                             .isEmpty()) {
-                reopen(known); // it is being added again
+                reopen(file(group)); // it is being added again
             }
             return;
         }
-        if (known != null && known.state() == ShardFile.State.REMOVING) {
-            finishRemoval(known); // broke off: what it left is no beginning for the next
-            known = files.get(descriptor.groupId());
-        }
-        Optional<PastVotes> memory = Optional.ofNullable(known).flatMap(ShardFile::memory);
+        finishRemoval(group); // one that broke off: what it left is no beginning for the next
+        Optional<PastVotes> memory = table.fileOf(group).flatMap(ShardFile::memory);
         if (memory.filter(PastVotes::isLost).isPresent()) {
             throw new IOException(
                     config.self() + " was removed from shard " + descriptor.shard()
                             + " when what it had promised there could not be read any more; add it with a newer 'quorate' command");
         }
         engine(descriptor); // an engine that cannot start leaves no file
-        releasing.remove(descriptor.groupId());
+        offer(group, Event.END_RELEASE);
         endOtherLives(descriptor);
-        boolean resumed = known != null && known.state() == ShardFile.State.CREATING;
-        ShardFile file = new ShardFile(descriptor, ShardFile.State.CREATING, resumed ? known.founds() : founds, memory);
-        UUID group = descriptor.groupId();
-        note(file);
+        boolean resumed = state.stage() == Stage.CREATING;
+        ShardFile file = new ShardFile(
+                descriptor, ShardFile.State.CREATING, resumed ? file(group).founds() : founds, memory);
+        record(Event.CREATE, file);
         if (!served.contains(group)) {
             if (!(engine(descriptor) instanceof PortEngine)) {
                 directory.firstState(group).moveCheckpointTo(directory.checkpoints(group));
             }
-            served.open(file);
+            openGroup(file);
         }
-        note(file.withState(ShardFile.State.OPEN));
+        record(Event.CREATED, file.withState(ShardFile.State.OPEN));
         log.info(
                 "[{}/{}] {}, group {}",
                 config.self(),
@@ -427,7 +473,7 @@ final class ShardLives {
 
     /** A shard has one life at a time: what is left here of an earlier one goes before a later one begins, and does not come back. */
     private void endOtherLives(ShardDescriptor descriptor) throws IOException {
-        for (ShardFile other : lives(descriptor.shard())) {
+        for (ShardFile other : table.filesOf(descriptor.shard())) {
             int age = other.descriptor().generation().compareTo(descriptor.generation());
             if (age > 0) {
                 throw new IOException("shard " + descriptor.shard() + " has come to generation "
@@ -435,21 +481,14 @@ final class ShardLives {
                         + " is over");
             } else if (age < 0) {
                 supersede(other, descriptor.generation(), Optional.empty());
-                files.remove(other.descriptor().groupId());
+                send(other.descriptor(), Event.FORGET);
             }
         }
     }
 
-    List<ShardFile> lives(ShardId shard) {
-        return groupsByName.getOrDefault(shard, Set.of()).stream()
-                .map(files::get)
-                .filter(Objects::nonNull)
-                .toList();
-    }
-
     /** Takes a shard's replicas up to a generation off this node. The warrant is for that generation; without one, it is set aside. */
     synchronized void remove(ShardId shard, Generation last, Optional<Warrant> warrant) throws IOException {
-        for (ShardFile file : lives(shard)) {
+        for (ShardFile file : table.filesOf(shard)) {
             if (file.descriptor().generation().compareTo(last) <= 0) {
                 supersede(file, last, warrant);
             }
@@ -460,11 +499,41 @@ final class ShardLives {
     synchronized void remove(ShardDescriptor descriptor, Optional<Warrant> warrant) throws IOException {
         adopt(descriptor);
         remove(descriptor.shard(), descriptor.generation(), warrant);
-        boolean noted = lives(descriptor.shard()).stream()
+        boolean noted = table.filesOf(descriptor.shard()).stream()
                 .anyMatch(file -> file.descriptor().generation().compareTo(descriptor.generation()) >= 0);
         if (!noted) {
             endOtherLives(descriptor);
-            note(new ShardFile(descriptor, ShardFile.State.REMOVED, false, Optional.empty()));
+            tombstone(descriptor, Optional.empty());
+        }
+    }
+
+    private void tombstone(ShardDescriptor shard, Optional<PastVotes> votes) throws IOException {
+        record(Event.TOMBSTONE, new ShardFile(shard, ShardFile.State.REMOVED, false, votes));
+    }
+
+    /** Takes what a generation replaces off this node, unless that generation has begun here. */
+    synchronized void removeUnlessBegun(ShardDescriptor next) throws IOException {
+        if (!table.stateOf(next).isStored()) {
+            remove(next.shard(), next.generation(), Optional.empty());
+        }
+    }
+
+    /**
+     * Takes a replica that must never serve again off this node, unless it was opened or added again meanwhile.
+     *
+     * @param stillStale is asked while nothing else can change the replica
+     * @param warrant without one, it is set aside for the reason
+     */
+    synchronized void removeStale(
+            HostedShard replica, BooleanSupplier stillStale, Optional<Warrant> warrant, String reason)
+            throws IOException {
+        if (!served.serves(replica) || !stillStale.getAsBoolean()) {
+            return;
+        }
+        if (warrant.isPresent()) {
+            remove(replica.descriptor(), warrant);
+        } else {
+            setAside(replica.descriptor(), reason);
         }
     }
 
@@ -472,7 +541,7 @@ final class ShardLives {
     private void supersede(ShardFile file, Generation by, Optional<Warrant> ofGeneration) throws IOException {
         ShardDescriptor old = file.descriptor();
         boolean earlier = !old.generation().equals(by);
-        Optional<String> reason = damage.reasonToKeep(old);
+        Optional<String> reason = table.stateOf(old).reasonToKeep();
         Optional<Warrant> warrant =
                 reason.isPresent() ? Optional.empty() : earlier ? warrantOfRecovery(old, by) : ofGeneration;
         if (warrant.isPresent()) {
@@ -494,9 +563,7 @@ final class ShardLives {
         if (old.shard().equals(ShardId.METADATA)) {
             return Optional.of(Warrant.replacedMetadata());
         }
-        Optional<ConsensusGroup> open = served.find(old.groupId())
-                .map(replica -> replica.shard().group())
-                .filter(group -> group.status() != ConsensusGroup.Status.CLOSED);
+        Optional<ConsensusGroup> open = openGroupOf(old.groupId());
         if (open.isEmpty()) {
             return Optional.empty();
         }
@@ -513,37 +580,47 @@ final class ShardLives {
     private HeldWrites closeAndRead(ShardDescriptor shard) throws IOException {
         Optional<ChainListener> running = served.find(shard.groupId())
                 .map(replica -> replica.driver().state().chainListener());
-        served.remove(shard);
+        closeAndUnlist(shard);
         return copies.heldBy(shard, engine(shard), running.map(ChainListener::chain));
     }
 
     /** Closes a former member's replica, and returns what it holds; empty if there is none that a proof could release. */
-    synchronized Optional<HeldWrites> beginRelease(ShardDescriptor shard) throws IOException {
-        ShardFile file = files.get(shard.groupId());
-        if (file == null
-                || !file.isStored()
-                || file.descriptor().consensus().isMultiMaster()
-                || damage.reasonToKeep(shard).isPresent()) {
+    synchronized Optional<Release> beginRelease(ShardDescriptor shard) throws IOException {
+        ReplicaState state = table.stateOf(shard);
+        if (!state.isStored()
+                || file(shard.groupId()).descriptor().consensus().isMultiMaster()
+                || state.reasonToKeep().isPresent()) {
             return Optional.empty();
         }
         reopening.done(shard.groupId());
-        HeldWrites held = closeAndRead(file.descriptor());
-        releasing.put(shard.groupId(), held);
-        return Optional.of(held);
+        Release release = new Release(
+                UUID.randomUUID().toString(), closeAndRead(file(shard.groupId()).descriptor()));
+        send(shard, Event.RELEASE, release.id());
+        return Optional.of(release);
     }
 
-    /** Returns true if the replica has stayed closed since {@link #beginRelease} returned this very object. */
-    synchronized boolean endRelease(ShardDescriptor shard, HeldWrites held) {
-        if (releasing.get(shard.groupId()) != held) {
-            return false;
+    /**
+     * Takes the replica off this node if it has stayed closed since the release began. Returns false if it is served again.
+     *
+     * @param warrant without one, it is set aside for the reason
+     */
+    synchronized boolean finishRelease(
+            ShardDescriptor shard, Release release, Optional<Warrant> warrant, Supplier<String> reason)
+            throws IOException {
+        if (!table.stateOf(shard).detail(Mark.RELEASING).equals(Optional.of(release.id()))) {
+            return !served.contains(shard.groupId());
         }
-        releasing.remove(shard.groupId());
+        send(shard, Event.END_RELEASE);
+        if (warrant.isEmpty()) {
+            setAside(shard, reason.get());
+        }
+        remove(shard, warrant);
         return true;
     }
 
     /** As {@link ShardHost#delete}. */
     synchronized void delete(ShardId shard, Generation last, Warrant warrant) throws IOException {
-        for (ShardFile file : lives(shard)) {
+        for (ShardFile file : table.filesOf(shard)) {
             if (file.descriptor().generation().compareTo(last) <= 0) {
                 remove(file, warrant);
                 damage.endRepair(shard);
@@ -553,26 +630,28 @@ final class ShardLives {
 
     /** As {@link ShardHost#setAside}. */
     synchronized void setAside(ShardDescriptor shard, String reason) throws IOException {
-        ShardFile file = files.get(shard.groupId());
-        if (file == null) {
+        ReplicaState state = table.stateOf(shard);
+        if (state.stage() == Stage.ABSENT) {
             return;
         }
-        boolean hasData = file.state() == ShardFile.State.OPEN
-                || file.isStored() && (damage.isClosed(shard) || engine(shard).holds(shard.groupId()));
+        ShardFile file = file(shard.groupId());
+        boolean hasData = state.stage() == Stage.OPEN
+                || state.isStored()
+                        && (state.has(Mark.QUARANTINED) || engine(shard).holds(shard.groupId()));
         remove(file, hasData ? closeAndCopy(file.descriptor(), reason) : Warrant.empty());
-        SetAsideDirectory kept = copies.kept();
-        kept.list().stream().filter(copy -> copy.stemsFromDamageIn(shard)).forEach(copy -> kept.detach(copy.id()));
+        copies.ofDamageIn(shard).forEach(copies.kept()::detach);
     }
 
     /** Returns a warrant if a closed replica has been copied since the start. An earlier copy may lack later writes. */
-    synchronized Optional<Warrant> copyOf(ShardDescriptor shard) {
-        return Optional.ofNullable(copied.get(shard.groupId())).flatMap(id -> Warrant.copied(copies.kept(), id));
+    private Optional<Warrant> copyOf(ShardDescriptor shard) {
+        return table.stateOf(shard).detail(Mark.COPIED).flatMap(id -> Warrant.copied(copies.kept(), id));
     }
 
     private Warrant closeAndCopy(ShardDescriptor shard, String reason) throws IOException {
+        send(shard, Event.LEAVE, reason);
         damage.noteLeaving(shard, reason);
         try {
-            served.close(shard);
+            closeGroup(shard);
             Optional<Warrant> earlier = copyOf(shard);
             if (earlier.isPresent()) {
                 return earlier.get();
@@ -584,32 +663,205 @@ final class ShardLives {
                             .orElseThrow(() -> new IOException(
                                     "the copy " + copy.get().id() + " was discarded while it was being made"));
         } catch (IOException | RuntimeException e) {
-            damage.closeIfLeaving(shard);
+            send(shard, Event.LEAVE_FAILED);
             throw e;
         }
     }
 
-    Optional<HeldWrites> heldByCopy(ShardDescriptor shard, String id) throws IOException {
-        return copies.heldByCopy(shard, engine(shard), id);
+    LastCopies copies() {
+        return copies;
     }
 
-    ClosedGroup closedLog(ShardDescriptor shard) throws IOException {
-        return copies.logOf(shard, engine(shard));
+    /** Continues to set a quarantined replica aside if that had begun, and otherwise sees to it that it has had a copy. */
+    synchronized void keepCopy(ShardDescriptor shard) throws IOException {
+        ReplicaState state = table.stateOf(shard);
+        if (stopping || !state.has(Mark.QUARANTINED)) {
+            return;
+        }
+        Optional<String> leaving = state.detail(Mark.LEAVING);
+        if (leaving.isPresent()) {
+            setAside(shard, leaving.get());
+        } else if (!state.has(Mark.HAD_COPY)) {
+            if (copies.ofDamageIn(shard).stream().allMatch(copies.kept()::isDetached)) {
+                copyDamaged(shard);
+            }
+            send(shard, Event.COPY_SEEN);
+        }
     }
 
     /** Makes a damaged replica available to {@code quorate salvage}, and leaves its files in place. */
-    synchronized void copyDamaged(ShardDescriptor shard) throws IOException {
-        copies.keep(shard, engine(shard), damage.reasonToKeep(shard).orElseThrow())
-                .ifPresent(copy -> copied.put(shard.groupId(), copy.id()));
+    private void copyDamaged(ShardDescriptor shard) throws IOException {
+        copies.keep(shard, engine(shard), table.stateOf(shard).reasonToKeep().orElseThrow())
+                .ifPresent(copy -> send(shard, Event.COPIED, copy.id()));
     }
 
-    synchronized void reopenRebuilt(ShardDescriptor shard) throws IOException {
-        ShardFile file = file(shard.groupId()).withState(ShardFile.State.OPEN);
-        note(file);
-        copied.remove(shard.groupId());
-        damage.removed(shard);
-        damage.endRepair(shard.shard());
-        reopen(file);
+    /** Delivers the entries of an open or a quarantined replica. An open one may deliver earlier entries first. */
+    synchronized void readLog(UUID group, long afterIndex, LogSalvage.Entries into) throws IOException {
+        Optional<ConsensusGroup> open = openGroupOf(group);
+        ShardDescriptor shard = file(group).descriptor();
+        if (open.isPresent()) {
+            LogSalvage own = open.get().salvage();
+            LogExtent extent = own.extent();
+            own.merge(0, Math.max(extent.first() - 1, Math.min(afterIndex, extent.committed())), List.of(), into);
+        } else if (table.stateOf(group).has(Mark.QUARANTINED)
+                && copies.logOf(shard, engine(shard)) instanceof ClosedGroup.Ordered closed) {
+            closed.replay(afterIndex, into);
+        } else {
+            throw new IOException("its replica of " + shard.shard() + " is closed, but not damaged; restart the node");
+        }
+    }
+
+    /** Returns the log of a gossip replica that is quarantined and not being set aside. */
+    Optional<CombinableLog> damagedLog(UUID group) throws IOException {
+        ReplicaState state = table.stateOf(group);
+        Optional<ShardDescriptor> shard = table.fileOf(group)
+                .filter(file -> file.isStored() && state.has(Mark.QUARANTINED) && !state.has(Mark.LEAVING))
+                .map(ShardFile::descriptor);
+        return shard.isPresent()
+                        && copies.logOf(shard.get(), engine(shard.get())) instanceof ClosedGroup.Unordered closed
+                ? closed.combinable()
+                : Optional.empty();
+    }
+
+    /** Has the {@link #damagedLog} read while nothing changes it; empty if there is none. */
+    synchronized <T> Optional<T> previewRebuild(ShardDescriptor shard, LogWork<T> reading) throws IOException {
+        adopt(shard);
+        Optional<CombinableLog> damaged = damagedLog(shard.groupId());
+        return damaged.isEmpty() ? Optional.empty() : Optional.of(reading.on(damaged.get()));
+    }
+
+    /** Sets a copy aside, has the {@link #damagedLog} replaced, and opens the replica on the result; empty if there is no such log. */
+    synchronized <T> Optional<T> rebuild(ShardDescriptor shard, LogWork<T> replacing) throws IOException {
+        return previewRebuild(shard, damaged -> {
+            checkRunning();
+            if (copyOf(shard).isEmpty()) {
+                copyDamaged(shard);
+            }
+            T result;
+            send(shard, Event.REBUILD);
+            try {
+                result = replacing.on(damaged);
+                copies.ofDamageIn(shard).forEach(copies.kept()::detach);
+                send(shard, Event.COPY_OUTDATED);
+                record(Event.CREATED, file(shard.groupId()).withState(ShardFile.State.OPEN));
+                damage.removed(shard);
+                send(shard, Event.REBUILT);
+            } finally {
+                offer(shard.groupId(), Event.FAILED);
+            }
+            damage.endRepair(shard.shard());
+            reopen(file(shard.groupId()));
+            return result;
+        });
+    }
+
+    /** Takes the result of a scrub, unless the replica was opened again or removed while its files were read. */
+    synchronized void scrubbed(HostedShard replica, Optional<String> inLog, Optional<String> inCheckpoint) {
+        if (served.serves(replica)) {
+            Event finding = inCheckpoint.isPresent()
+                    ? Event.FOUND_IN_CHECKPOINT
+                    : inLog.isPresent() ? Event.FOUND_DAMAGE : Event.FOUND_INTACT;
+            noteFinding(
+                    replica.descriptor(), finding, inCheckpoint.or(() -> inLog).orElse(""));
+        }
+    }
+
+    /** Takes damage in the checkpoint that a replica runs on. Returns false if it was opened again or removed while that was read. */
+    synchronized boolean foundBeneath(HostedShard replica, String what) {
+        boolean current = !stopping && served.serves(replica);
+        if (current) {
+            foundInStore(replica.descriptor(), what);
+        }
+        return current;
+    }
+
+    /** Takes damage that a replica's own store has found. */
+    void foundInStore(ShardDescriptor shard, String what) {
+        if (!table.stateOf(shard).has(Mark.DAMAGED_STORE)) {
+            noteFinding(shard, Event.FOUND_IN_STORE, what);
+        }
+    }
+
+    private void noteFinding(ShardDescriptor shard, Event finding, String what) {
+        Mark mark = finding == Event.FOUND_IN_STORE ? Mark.DAMAGED_STORE : Mark.DAMAGED;
+        table.offer(shard.groupId(), finding, SetAsideReplica.DAMAGED + what).ifPresent(before -> {
+            if (!before.has(mark) && before.after(finding, "").has(mark)) {
+                log.error("[{}/{}] is damaged: {}", config.self(), shard.shard(), what);
+            }
+            damage.noteSuspect(shard);
+        });
+    }
+
+    /** As {@link DamagedReplicas#clear(ShardDescriptor, Optional)}. */
+    synchronized void clear(ShardDescriptor shard, Optional<Warrant> warrant) throws IOException {
+        checkRunning();
+        for (ShardFile file : table.filesOf(shard.shard())) {
+            ShardDescriptor stored = file.descriptor();
+            if (stored.generation().compareTo(shard.generation()) > 0) {
+                throw new IOException("shard " + shard.shard() + " has a later generation by now");
+            }
+            if (warrant.isEmpty() || !stored.generation().equals(shard.generation())) {
+                setAside(stored, table.stateOf(stored).reasonToRefill().orElse("a repair has replaced it"));
+            } else {
+                remove(file, warrant.get());
+            }
+        }
+        if (!shard.consensus().isMultiMaster()) {
+            tombstone(shard, Optional.of(PastVotes.LOST));
+        }
+    }
+
+    boolean hasLostVotes(ShardDescriptor shard) {
+        return table.filesOf(shard.shard()).stream()
+                .anyMatch(file -> file.descriptor().generation().equals(shard.generation()) && file.hasLostVotes());
+    }
+
+    /** As {@link DamagedReplicas#readmit}. */
+    synchronized void readmit(ShardDescriptor shard, VoteFloor floor) throws IOException {
+        checkRunning();
+        if (!hasLostVotes(shard)) {
+            return;
+        }
+        ShardFile file = file(shard.groupId());
+        if (file.isStored()) {
+            setAside(file.descriptor(), "it had lost its votes");
+        }
+        finishRemoval(shard.groupId());
+        Optional<PastVotes> votes = Optional.empty();
+        if (engine(shard) instanceof PortEngine) {
+            votes = Optional.of(new PastVotes(floor.epoch(), floor.leader().toString(), floor.epoch(), floor.index()));
+        } else {
+            engine(shard).abstain(shard.groupId(), floor.configuration());
+        }
+        tombstone(shard, votes);
+    }
+
+    /** As {@link DamagedReplicas#retire}. */
+    synchronized void retireDamaged(ShardId shard) throws IOException {
+        checkRunning();
+        for (ShardFile file : table.filesOf(shard)) {
+            Optional<String> reason = table.stateOf(file.descriptor()).reasonToRefill();
+            if (reason.isPresent()) {
+                setAside(file.descriptor(), reason.get());
+            }
+        }
+        damage.dropUnreadable(shard);
+        endRepair(shard);
+    }
+
+    synchronized void endRepair(ShardId shard) throws IOException {
+        checkRunning();
+        damage.endRepair(shard);
+        dropSharedRemains();
+    }
+
+    /** Deletes the remains of a shared log once no replica is left that they could belong to. Each copy has links to them. */
+    synchronized void dropSharedRemains() throws IOException {
+        if (damage.closedGroups().isEmpty() && !damage.hasUnreadable()) {
+            for (String engine : engines.names()) {
+                DurableFiles.deleteTree(directory.damagedEngine(engine));
+            }
+        }
     }
 
     /** As {@link ShardHost#copyAside}. */
@@ -619,7 +871,7 @@ final class ShardLives {
             throw new IOException("shard " + shard.shard() + " is not open on this node");
         }
         try {
-            served.close(shard);
+            closeGroup(shard);
             return copies.keep(file.descriptor(), engine(shard), reason);
         } finally {
             reopen(file);
@@ -629,7 +881,7 @@ final class ShardLives {
     /** As {@link ShardHost#setAsideAll}. */
     synchronized void setAsideAll(String reason) throws IOException {
         IOException failure = null;
-        for (ShardDescriptor shard : descriptors()) {
+        for (ShardDescriptor shard : table.descriptors()) {
             try {
                 if (!shard.shard().equals(ShardId.METADATA)) {
                     setAside(shard, reason);
@@ -647,38 +899,56 @@ final class ShardLives {
      * The gate through which every replica is deleted: nothing else puts a shard's file into the state {@code REMOVING}. What this peer
      * promised in the group is remembered first.
      */
-    synchronized void remove(ShardFile file, Warrant warrant) throws IOException {
+    private void remove(ShardFile file, Warrant warrant) throws IOException {
         UUID group = file.descriptor().groupId();
-        if (file.state() != ShardFile.State.REMOVING && file.state() != ShardFile.State.REMOVED) {
+        if (!table.stateOf(group).isRemoved()) {
             preloads.end(group);
-            served.remove(file.descriptor());
+            closeAndUnlist(file.descriptor());
             ShardFile removing = file;
-            if (damage.isClosed(file.descriptor())
+            if (table.stateOf(group).has(Mark.QUARANTINED)
                     && !file.descriptor().consensus().isMultiMaster()) {
                 removing = file.remembering(PastVotes.LOST);
             } else if (engine(file.descriptor()) instanceof PortEngine port) {
                 removing = file.remembering(port.votes(group, file.memory()));
             }
             directory.makeRoomToRemove(group);
-            note(removing.withState(ShardFile.State.REMOVING));
+            record(Event.REMOVE, removing.withState(ShardFile.State.REMOVING));
             log.info(
                     "[{}/{}] is being deleted, because {}",
                     config.self(),
                     file.descriptor().shard(),
                     warrant);
         }
-        finishRemoval(files.get(group));
+        finishRemoval(group);
     }
 
     /** Deletes a replica that has passed the gate, and does nothing to any other. */
-    synchronized void finishRemoval(ShardFile file) throws IOException {
-        if (file.state() == ShardFile.State.REMOVING) {
-            UUID group = file.descriptor().groupId();
-            copied.remove(group);
-            releasing.remove(group);
+    private void finishRemoval(UUID group) throws IOException {
+        if (table.stateOf(group).allows(Event.DELETE)) {
+            ShardFile file = file(group);
             damage.removed(file.descriptor());
-            files.put(group, directory.delete(file, engine(file.descriptor())));
+            send(file.descriptor(), Event.DELETE);
+            table.send(directory.delete(file, engine(file.descriptor())), Event.DELETED, "");
             log.info("[{}/{}] removed", config.self(), file.descriptor().shard());
+        }
+    }
+
+    private void checkRunning() throws IOException {
+        if (stopping) {
+            throw new IOException("the node is stopping");
+        }
+    }
+
+    /**
+     * Refuses to open and to repair replicas from now on. A group that is being opened is closed again, because the host may have passed
+     * it by. It waits only for the copy of a damaged replica: any other change may hang with its disk or its application.
+     */
+    void stop() {
+        stopping = true;
+        if (!damage.reasons().isEmpty()) {
+            synchronized (this) {
+                log.debug("[{}] copies no damaged replica any more", config.self());
+            }
         }
     }
 }

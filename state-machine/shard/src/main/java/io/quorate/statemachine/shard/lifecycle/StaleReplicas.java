@@ -6,7 +6,6 @@ import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
-import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.log.MembershipException;
 import java.io.IOException;
@@ -19,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +30,9 @@ final class StaleReplicas {
     /** Rounds between two checks while the facts stay the same; a ruling also depends on the replica. */
     private static final int ROUNDS_PER_CHECK = 3;
 
-    private final ShardHost host;
+    private final HostResources host;
+    private final ShardLives lives;
+    private final Consumer<MultiMasterReplica> onHandedOver;
     private final NodeAuthority authority;
     private final Set<HostedShard> leaving = ConcurrentHashMap.newKeySet();
     private final Map<HostedShard, String> failures = new ConcurrentHashMap<>();
@@ -43,8 +45,11 @@ final class StaleReplicas {
     /** Guarded by this. */
     private boolean closed;
 
-    StaleReplicas(ShardHost host, NodeAuthority authority) {
+    StaleReplicas(
+            HostResources host, ShardLives lives, NodeAuthority authority, Consumer<MultiMasterReplica> onHandedOver) {
         this.host = host;
+        this.lives = lives;
+        this.onHandedOver = onHandedOver;
         this.authority = authority;
     }
 
@@ -58,14 +63,15 @@ final class StaleReplicas {
             return;
         }
         ClusterFacts facts = authority.facts();
-        Collection<HostedShard> replicas = checked == facts ? host.served().active() : host.all();
+        Collection<HostedShard> replicas =
+                checked == facts ? lives.served().active() : lives.served().replicas();
         checked = facts;
         failures.keySet().removeIf(replica -> !isServed(replica));
         Executor background = host.executors().background();
         for (HostedShard replica : replicas) {
             Ruling ruling = authority.rule(replica);
             if (ruling != Ruling.SERVE) {
-                host.served().wake(replica.descriptor().shard());
+                lives.served().wake(replica.descriptor().shard());
             }
             if (mustGo(ruling) && leaving.add(replica)) {
                 CompletableFuture.completedFuture(replica)
@@ -98,7 +104,7 @@ final class StaleReplicas {
         }
         return replica.group()
                 .retire(members, HAND_OVER_TIMEOUT)
-                .thenRun(() -> host.handedOver(replica))
+                .thenRun(() -> onHandedOver.accept(replica))
                 .thenApply(done -> true)
                 .exceptionallyCompose(failure -> Completions.cause(failure) instanceof MembershipException refusal
                                 && refusal.fate() == MembershipException.Fate.REFUSED
@@ -107,27 +113,22 @@ final class StaleReplicas {
     }
 
     private synchronized void end(HostedShard replica, Ruling ruling, boolean handedOver) {
-        ShardDescriptor shard = replica.descriptor();
-        // The lock keeps the node from being added again between the check and the deletion.
-        synchronized (host.lives()) {
-            if (closed || !isServed(replica) || authority.rule(replica) != ruling) {
-                return;
-            }
-            try {
-                if (handedOver) {
-                    host.lives().remove(shard, Optional.of(Warrant.handedOver()));
-                } else {
-                    host.setAside(
-                            shard, ruling.describe(shard, host.settings().self().node()));
-                }
-            } catch (IOException e) {
-                throw new UncheckedIOException(e.getMessage(), e);
-            }
+        if (closed) {
+            return;
+        }
+        try {
+            lives.removeStale(
+                    replica,
+                    () -> authority.rule(replica) == ruling,
+                    handedOver ? Optional.of(Warrant.handedOver()) : Optional.empty(),
+                    ruling.describe(replica.descriptor(), host.self().node()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
     }
 
     private boolean isServed(HostedShard replica) {
-        return host.served().serves(replica);
+        return lives.served().serves(replica);
     }
 
     private void failed(HostedShard replica, Throwable cause) {

@@ -30,14 +30,16 @@ import org.slf4j.LoggerFactory;
  * Reads and checks a starting node's shards before any is opened. Damage closes only the replicas that it affects. Their files stay in place,
  * so each start finds the damage again, and no record of it is needed for safety.
  *
- * @param files receives the shard files, by group
+ * @param table receives the shard files at once, because the engines look them up during the checks
+ * @param damaged receives what is wrong with each replica that must stay closed, by group
  */
 record StoredShards(
         HostSettings settings,
         HostDirectory directory,
         Engines engines,
         DamageRecords damage,
-        Map<UUID, ShardFile> files) {
+        ReplicaTable table,
+        Map<UUID, String> damaged) {
     private static final Logger log = LoggerFactory.getLogger(StoredShards.class);
 
     /** @throws IOException if something is foreign, of a newer version, or fails for another reason than damage */
@@ -45,14 +47,14 @@ record StoredShards(
         damage.load();
         for (ShardFile file : ShardFile.readAll(directory.shardFiles(), damage::unreadable)) {
             directory.checkCluster(file);
-            files.put(file.descriptor().groupId(), file);
+            table.load(file);
         }
         directory.storedGroups().stream()
-                .filter(group -> !files.containsKey(group))
+                .filter(group -> table.fileOf(group).isEmpty())
                 .forEach(damage::orphan);
-        for (UUID group : List.copyOf(files.keySet())) {
-            ShardDescriptor shard = files.get(group).descriptor();
-            if (files.get(group).state() != ShardFile.State.REMOVED
+        for (ShardFile file : table.files()) {
+            ShardDescriptor shard = file.descriptor();
+            if (file.state() != ShardFile.State.REMOVED
                     || hasSharedLog(shard)
                             && Files.exists(directory.engine(shard.consensus().engine()))) {
                 startEngine(shard);
@@ -63,14 +65,14 @@ record StoredShards(
                 startWithoutShardFiles(engine.engine());
             }
         }
-        for (UUID group : List.copyOf(files.keySet())) {
-            ShardFile file = files.get(group);
+        for (ShardFile listed : table.files()) {
+            ShardFile file = latest(listed.descriptor());
             if (file.isStored()) {
                 check(file);
             } else {
                 damage.removed(file.descriptor());
                 if (file.state() == ShardFile.State.REMOVING) {
-                    files.put(group, directory.delete(HostDirectory.remembered(file), engines.of(file.descriptor())));
+                    table.load(directory.delete(HostDirectory.remembered(file), engines.of(file.descriptor())));
                 }
             }
         }
@@ -122,18 +124,18 @@ record StoredShards(
                         if (file.state() == ShardFile.State.CREATING) {
                             write(file.withState(ShardFile.State.OPEN));
                         }
-                        damage.close(file.descriptor(), e.getMessage());
+                        damaged.put(file.descriptor().groupId(), String.valueOf(e.getMessage()));
                     }
                 }
                 moveAway(name);
-            } else if (files.get(shard.groupId()).state() != ShardFile.State.REMOVED) {
+            } else if (latest(shard).state() != ShardFile.State.REMOVED) {
                 throw e;
             }
         }
     }
 
     private List<ShardFile> filesOf(String engine) {
-        return files.values().stream()
+        return table.files().stream()
                 .filter(file -> file.descriptor().consensus().engine().equals(engine))
                 .toList();
     }
@@ -149,15 +151,18 @@ record StoredShards(
 
     private void write(ShardFile file) throws IOException {
         directory.write(file);
-        files.put(file.descriptor().groupId(), file);
+        table.load(file);
+    }
+
+    private ShardFile latest(ShardDescriptor shard) {
+        return table.fileOf(shard.groupId()).orElseThrow();
     }
 
     private void check(ShardFile file) throws IOException {
         ShardDescriptor shard = file.descriptor();
         UUID group = shard.groupId();
         ConsensusEngine engine = engines.of(shard);
-        damage.closeIfLeaving(shard);
-        if (damage.isClosed(shard)) {
+        if (damaged.containsKey(group) || damage.storedLeaving(shard).isPresent()) {
             return;
         }
         try {
@@ -178,11 +183,11 @@ record StoredShards(
             if (hasSharedLog(shard) && !engine.holds(group)) {
                 loseTombstones(shard.consensus().engine());
             }
-            damage.close(shard, e.getMessage());
+            damaged.put(group, String.valueOf(e.getMessage()));
         }
     }
 
-    /** Of a large checkpoint, it reads only what opening the replica will read. {@link DeferredChecks} reads the rest. */
+    /** Of a large checkpoint, it reads only what opening the replica will read. {@link ReplicaChecks} reads the rest. */
     private void checkCheckpoint(ShardDescriptor shard, Path checkpoint) throws IOException {
         StateStoreFactory stores = settings.storesOf(shard);
         if (damage.isSuspect(shard) || FileCheckpoint.hasPartsIn(checkpoint) || !stores.defersChecks(checkpoint)) {
