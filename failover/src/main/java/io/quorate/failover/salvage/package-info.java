@@ -1,5 +1,5 @@
 /**
- * Reads and deletes the replicas that the nodes of a running cluster have set aside.
+ * Reads and deletes the replicas that nodes have set aside, in a running cluster or in one data directory.
  *
  * <p>API: internal.
  */

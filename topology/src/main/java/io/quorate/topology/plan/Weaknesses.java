@@ -23,6 +23,14 @@ public final class Weaknesses {
 
     private Weaknesses() {}
 
+    /** Returns those of all shards, each after its shard's name. */
+    public static List<String> of(Topology topology) {
+        List<String> found = new ArrayList<>();
+        topology.shards().forEach((shard, form) -> of(form, topology)
+                .forEach(line -> found.add("shard " + shard + ": " + line)));
+        return found;
+    }
+
     /** Those of its voters and those of its stripes, as far as the topology names nodes and the metadata shard. */
     public static List<String> of(Shard shard, Topology topology) {
         Map<NodeId, String> zones = topology.zones();

@@ -6,21 +6,15 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLFactory;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ClusterOptions;
-import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
-import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.topology.TopologyFile;
 import io.quorate.cli.topology.TopologyText;
-import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterTopology;
-import io.quorate.topology.plan.Plan;
 import io.quorate.topology.plan.Step;
-import io.quorate.topology.plan.Topology;
 import io.quorate.topology.plan.Weaknesses;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -113,10 +107,7 @@ public final class TopologyCommand extends CommandGroup {
 
         @Override
         public void run() {
-            Topology topology = TopologyFile.read(file).topology();
-            List<String> weaknesses = new ArrayList<>();
-            topology.shards().forEach((shard, form) -> Weaknesses.of(form, topology)
-                    .forEach(line -> weaknesses.add("shard " + shard + ": " + line)));
+            List<String> weaknesses = Weaknesses.of(TopologyFile.read(file).topology());
             output.print(
                     Map.of("valid", true, "weaknesses", weaknesses),
                     weaknesses.isEmpty() ? "valid" : "valid, but\n" + String.join(System.lineSeparator(), weaknesses));
@@ -128,32 +119,16 @@ public final class TopologyCommand extends CommandGroup {
         @Parameters(paramLabel = "FILE", description = "The topology that is wanted, in YAML or JSON.")
         private Path file;
 
-        /**
-         * @param seen the cluster that the steps are for
-         * @param old whether the cluster has changed since the file was made from it
-         */
-        abstract void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old);
+        abstract void run(ClusterTopology topology, ClusterTopology.Planned planned);
 
         @Override
         public void run() {
             cluster().admin(output()::progress, admin -> {
                 TopologyFile wanted = TopologyFile.read(file);
-                ClusterTopology.Look now = admin.topology().look();
-                List<Step> steps = steps(now, wanted);
-                boolean old = wanted.version()
-                        .filter(version -> version != now.version())
-                        .isPresent();
-                run(admin, steps, now, old && !steps.isEmpty());
-                return now;
+                ClusterTopology.Planned planned = admin.topology().plan(wanted.topology(), wanted.version());
+                run(admin.topology(), planned);
+                return planned;
             });
-        }
-
-        private static List<Step> steps(ClusterTopology.Look now, TopologyFile wanted) {
-            try {
-                return Plan.steps(now.topology(), wanted.topology(), now.silent());
-            } catch (IllegalArgumentException e) {
-                throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
-            }
         }
 
         final void print(List<Step> steps, String text) {
@@ -170,8 +145,9 @@ public final class TopologyCommand extends CommandGroup {
             footer = "  quorate topology plan cluster.yaml")
     static final class PlanFile extends OnFile {
         @Override
-        void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old) {
-            if (old) {
+        void run(ClusterTopology topology, ClusterTopology.Planned planned) {
+            List<Step> steps = planned.steps();
+            if (planned.outdated()) {
                 output().progress("the cluster has changed since the file was made from it: these steps may undo that");
             }
             print(steps, steps.stream().map(Step::toString).collect(Collectors.joining(System.lineSeparator())));
@@ -194,23 +170,14 @@ public final class TopologyCommand extends CommandGroup {
         private boolean confirmed;
 
         @Override
-        void run(ClusterAdmin admin, List<Step> steps, ClusterTopology.Look seen, boolean old) {
-            if (old) {
-                throw new CommandFailure(
-                        ExitCode.REFUSED,
-                        "the cluster has changed since the file was made from it, be it by a part of the file: see 'quorate topology"
-                                + " plan', and take the line with the version out if its steps are right");
-            }
-            if (!steps.isEmpty() && !confirmed) {
+        void run(ClusterTopology topology, ClusterTopology.Planned planned) {
+            List<Step> steps = planned.steps();
+            if (!steps.isEmpty() && !confirmed && !planned.outdated()) {
                 steps.forEach(step -> output().progress(step.toString()));
                 Confirmation.of(output()).require(false, "this changes the cluster");
-                if (admin.topology().look().version() != seen.version()) {
-                    throw new CommandFailure(
-                            ExitCode.REFUSED,
-                            "the cluster has changed while this waited; nothing was done, run it again");
-                }
+                topology.requireCurrent(planned);
             }
-            admin.topology().apply(seen, steps, step -> output().progress(step + " ..."));
+            topology.apply(planned, step -> output().progress(step + " ..."));
             print(steps, Amount.of(steps.size(), "step", "steps") + " done");
         }
     }

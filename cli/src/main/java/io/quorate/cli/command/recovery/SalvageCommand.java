@@ -8,8 +8,7 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Output;
-import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
+import io.quorate.failover.salvage.SalvageSource;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,17 +57,13 @@ public final class SalvageCommand extends CommandGroup {
         @Override
         public final void run() {
             if (dataDirectory == null) {
-                cluster.admin(
-                        output::progress,
-                        admin -> use(new SalvageSource.InCluster(NodeModules.calls(admin), output::progress)));
-            } else if (Files.isReadable(dataDirectory.resolve("shards"))
-                    || Files.isReadable(dataDirectory.resolve("set-aside"))) {
-                use(new SalvageSource.OnDisk(new SetAsideDirectory(dataDirectory)));
+                cluster.admin(output::progress, admin -> use(SalvageSource.of(admin, output::progress)));
             } else {
-                throw new CommandFailure(
-                        ExitCode.USAGE,
-                        "--data-directory: " + dataDirectory
-                                + " is not the data directory of a node, or cannot be read");
+                use(SalvageSource.in(dataDirectory)
+                        .orElseThrow(() -> new CommandFailure(
+                                ExitCode.USAGE,
+                                "--data-directory: " + dataDirectory
+                                        + " is not the data directory of a node, or cannot be read")));
             }
         }
 

@@ -3,14 +3,13 @@ package io.quorate.cli.command.recovery;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnCluster;
-import io.quorate.failover.recovery.GossipRebuild;
-import io.quorate.failover.recovery.ShardRebuild;
+import io.quorate.failover.recovery.SalvageAdmin;
+import io.quorate.failover.recovery.SalvagePlan;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,51 +47,22 @@ final class SalvageRebuildCommand extends OnCluster implements Callable<Integer>
             List<String> warnings,
             Optional<String> failure) {}
 
-    /**
-     * A plan of either engine.
-     *
-     * @param run returns what is not done
-     */
-    private record Offer(
-            NodeId source, long leftOut, List<String> warnings, String effect, Supplier<Optional<String>> run) {}
-
     @Override
     public Integer call() {
-        return withAdmin(admin -> run(
-                        admin.find(shard).consensus().isMultiMaster()
-                                ? offer(new GossipRebuild(admin, output()::progress))
-                                : offer(new ShardRebuild(admin, output()::progress))))
+        return withAdmin(admin -> run(SalvageAdmin.of(admin, output()::progress).planRebuild(shard)))
                 .status();
     }
 
-    private Offer offer(ShardRebuild rebuild) {
-        ShardRebuild.Plan plan = rebuild.plan(shard);
-        return new Offer(
-                plan.shard().shard().peers().get(0).id().node(),
-                plan.leftOut(),
-                plan.shard().warnings(),
-                "begins a new generation,",
-                () -> Optional.ofNullable(rebuild.run(plan).failures().get(shard))
-                        .map(why -> why + "; repeat this"));
-    }
-
-    private Offer offer(GossipRebuild rebuild) {
-        GossipRebuild.Plan plan = rebuild.plan(shard);
-        return new Offer(
-                plan.source().id().node(), plan.leftOut(), plan.warnings(), "continues", () -> rebuild.run(plan)
-                        .map(why -> why + "; run 'quorate repair'"));
-    }
-
-    private ExitCode run(Offer offer) {
-        String text = "shard " + shard + " continues from the state on " + offer.source
-                + (offer.leftOut == 0
+    private ExitCode run(SalvagePlan plan) {
+        String text = "shard " + shard + " continues from the state on " + plan.source()
+                + (plan.leftOutEntries() == 0
                         ? " and the whole combined log"
-                        : " and the combined log, without its last " + offer.leftOut
+                        : " and the combined log, without its last " + plan.leftOutEntries()
                                 + " entries: no replica can read the first of them")
-                + offer.warnings.stream().map(warning -> "\n  " + warning).collect(Collectors.joining());
+                + plan.warnings().stream().map(warning -> "\n  " + warning).collect(Collectors.joining());
         if (dryRun) {
             printResult(
-                    new Json(shard, true, offer.source, offer.leftOut, offer.warnings, Optional.empty()),
+                    new Json(shard, true, plan.source(), plan.leftOutEntries(), plan.warnings(), Optional.empty()),
                     text + "\nThis was a dry run; nothing was changed.");
             return ExitCode.OK;
         }
@@ -100,13 +70,16 @@ final class SalvageRebuildCommand extends OnCluster implements Callable<Integer>
             output().line(text);
         }
         Confirmation.of(output())
-                .require(confirmed, "shard " + shard + " " + offer.effect + " without writes that no replica can read");
-        Optional<String> failure = offer.run.get();
+                .require(
+                        confirmed,
+                        "shard " + shard + " " + (plan.beginsGeneration() ? "begins a new generation," : "continues")
+                                + " without writes that no replica can read");
+        Optional<String> failure = plan.run();
         printResult(
-                new Json(shard, false, offer.source, offer.leftOut, offer.warnings, failure),
+                new Json(shard, false, plan.source(), plan.leftOutEntries(), plan.warnings(), failure),
                 failure.map(why -> "shard " + shard + " is not done: " + why)
                         .orElse("shard " + shard
                                 + " serves again; 'quorate salvage list' names any replica with further writes"));
-        return failure.isEmpty() && offer.leftOut == 0 ? ExitCode.OK : ExitCode.PARTLY;
+        return failure.isEmpty() && plan.leftOutEntries() == 0 ? ExitCode.OK : ExitCode.PARTLY;
     }
 }

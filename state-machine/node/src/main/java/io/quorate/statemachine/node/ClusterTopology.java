@@ -87,6 +87,61 @@ public final class ClusterTopology {
         return new Look(routes.version(), new Topology(zones, shards, byName(routes)), silent);
     }
 
+    /**
+     * The steps to a wanted topology.
+     *
+     * @param seen the cluster that they are for
+     * @param outdated whether there are steps, and the cluster has changed since the wanted topology was made from it. They may undo that
+     */
+    public record Planned(Look seen, List<Step> steps, boolean outdated) {
+        public Planned {
+            steps = List.copyOf(steps);
+        }
+    }
+
+    /**
+     * Plans the steps to a topology, and changes nothing. What that omits stays as it is.
+     *
+     * @param version of the look from which it was made, if it was
+     * @throws AdminException {@code REFUSED} if no steps lead there
+     */
+    public Planned plan(Topology wanted, Optional<Long> version) {
+        Look now = look();
+        try {
+            List<Step> steps = Plan.steps(now.topology(), wanted, now.silent());
+            return new Planned(
+                    now,
+                    steps,
+                    !steps.isEmpty()
+                            && version.filter(it -> it != now.version()).isPresent());
+        } catch (IllegalArgumentException e) {
+            throw new AdminException("REFUSED", e.getMessage(), e);
+        }
+    }
+
+    /**
+     * For a caller that has waited since it planned, such as for a confirmation.
+     *
+     * @throws AdminException {@code REFUSED} if a node, a shard or a route has changed since
+     */
+    public void requireCurrent(Planned planned) {
+        if (routes().version() != planned.seen().version()) {
+            throw new AdminException(
+                    "REFUSED", "the cluster has changed while this waited; nothing was done, run it again");
+        }
+    }
+
+    /** As {@link #apply(Look, List, Consumer)}, but refuses a plan that is outdated. */
+    public void apply(Planned planned, Consumer<Step> begins) {
+        if (planned.outdated()) {
+            throw new AdminException(
+                    "REFUSED",
+                    "the cluster has changed since the file was made from it, be it by a part of the file: see 'quorate topology"
+                            + " plan', and take the line with the version out if its steps are right");
+        }
+        apply(planned.seen(), planned.steps(), begins);
+    }
+
     /** Names of the routes that send keys to a shard, in order. */
     public List<String> routesTo(ShardId shard) {
         return byName(routes()).entrySet().stream()

@@ -1,12 +1,12 @@
-package io.quorate.cli.command.recovery;
+package io.quorate.failover.salvage;
 
-import io.quorate.cli.command.support.CommandFailure;
-import io.quorate.cli.command.support.ExitCode;
-import io.quorate.failover.salvage.ClusterSalvage;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.wal.io.DurableFiles;
@@ -18,8 +18,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Where {@code quorate salvage} finds replicas: in a running cluster, or in one data directory. */
-sealed interface SalvageSource {
+/** Where set-aside replicas are found: in a running cluster, or in one data directory. Blocking. */
+public sealed interface SalvageSource {
+    static SalvageSource of(ClusterAdmin admin, Consumer<String> progress) {
+        return new InCluster(NodeModules.calls(admin), progress);
+    }
+
+    /** Returns nothing unless it is the data directory of a node, and can be read. */
+    static Optional<SalvageSource> in(Path dataDirectory) {
+        return Files.isReadable(dataDirectory.resolve("shards")) || Files.isReadable(dataDirectory.resolve("set-aside"))
+                ? Optional.of(new OnDisk(new SetAsideDirectory(dataDirectory)))
+                : Optional.empty();
+    }
+
     List<SetAsideReplica> list();
 
     void read(SetAsideReplica replica, OutputStream out) throws IOException;
@@ -45,8 +56,7 @@ sealed interface SalvageSource {
         return list().stream()
                 .filter(replica -> replica.id().equals(id))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailure(
-                        ExitCode.NOT_FOUND, SalvageOperations.unknown(id).getMessage()));
+                .orElseThrow(() -> SalvageOperations.unknown(id));
     }
 
     /** The data directory of a node, which need not run. */
@@ -78,8 +88,8 @@ sealed interface SalvageSource {
             List<String> silent =
                     all.silent().stream().map(Census.Silent::address).toList();
             if (all.nodes().isEmpty()) {
-                throw new CommandFailure(
-                        ExitCode.UNAVAILABLE,
+                throw new AdminException(
+                        "UNREACHABLE",
                         "no node answers at " + String.join(", ", silent)
                                 + "; for a stopped node, use --data-directory");
             }
@@ -91,7 +101,7 @@ sealed interface SalvageSource {
         public void read(SetAsideReplica replica, OutputStream out) throws IOException {
             ClusterSalvage salvage = new ClusterSalvage(calls, progress);
             String address = salvage.addressOf(replica)
-                    .orElseThrow(() -> new CommandFailure(ExitCode.UNAVAILABLE, ClusterSalvage.elsewhere(replica)));
+                    .orElseThrow(() -> new AdminException("UNREACHABLE", ClusterSalvage.elsewhere(replica)));
             salvage.read(address, replica, out);
         }
 
