@@ -13,10 +13,14 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
 /** Which archive to read. */
 final class ArchiveOptions {
+    private static final Pattern IN_BACKUP = Pattern.compile("(.+)/backup-([1-9][0-9]{0,8})(/|/data(/.*)?)?");
+
     @Option(
             names = "--key",
             paramLabel = "FILE",
@@ -86,13 +90,34 @@ final class ArchiveOptions {
     /** @throws CommandFailure if there is none */
     Archive open(String place) {
         try {
-            return Archive.find(new ArchivePlaces(Optional.ofNullable(key), s3()).open(place))
-                    .orElseThrow(() -> new CommandFailure(ExitCode.NOT_FOUND, "there is no archive at " + place));
+            Optional<Archive> found = Archive.find(new ArchivePlaces(Optional.ofNullable(key), s3()).open(place));
+            if (found.isEmpty()) {
+                throw new CommandFailure(ExitCode.NOT_FOUND, "there is no archive at " + place + backupAdvice(place));
+            }
+            return found.get();
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
         } catch (IOException e) {
             throw failure(e);
         }
+    }
+
+    /** A scheduled backup has no archive among its files, so only the command for backups restores it. */
+    private String backupAdvice(String place) throws IOException {
+        Matcher inside = IN_BACKUP.matcher(place);
+        String arguments;
+        if (inside.matches()) {
+            arguments = inside.group(1) + " --number " + inside.group(2);
+        } else if (new ArchivePlaces(Optional.empty(), s3())
+                .open(place)
+                .list("backup-")
+                .isEmpty()) {
+            return "";
+        } else {
+            arguments = place;
+        }
+        return "; to restore a shard from the backups there, run 'quorate backup restore " + arguments
+                + " --only SHARD'";
     }
 
     /** A place as nodes are told it, which have another working directory. */
