@@ -11,8 +11,12 @@ import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.failover.operations.SwitchoverOptions;
+import io.quorate.failover.procedure.CallerRun;
+import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.procedure.OperationStatus;
+import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -25,11 +29,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Splits and switchovers that the cluster runs without their commands. */
+/** Splits, switchovers and rejoins that the cluster runs without their commands. */
 @Tag("integration")
 class OperationsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -65,6 +70,21 @@ class OperationsTest {
         run("standby attach orders " + node + " --as late --name late");
     }
 
+    /** Leaves the former primary stock with a write that its successor depot lacks. */
+    private void diverge(ClusterAdmin admin, String nodes, String observer) {
+        run("shards create stock --nodes n1,n2,n3");
+        run("peers add stock " + observer + " --role observer");
+        run("standby create depot --nodes n1,n2,n3");
+        run("standby attach stock " + nodes + " --as depot");
+        run("kv put stock shipped 1");
+        await().atMost(TIMEOUT).untilAsserted(() -> expect(ExitCode.OK, "kv get depot shipped --consistency eventual"));
+        run("slots pause stock standby");
+        run("kv put stock unshipped 2");
+        run("standby promote depot --yes");
+        await().atMost(TIMEOUT)
+                .until(() -> admin.typed().leader(new ShardId("stock")).fork().isPresent());
+    }
+
     private ChildProcess launch(ProcessCluster processes, String name, String line) throws IOException {
         List<String> arguments = List.of((line + " --yes --timeout 60s" + connection).split(" +"));
         return processes.start(
@@ -87,7 +107,7 @@ class OperationsTest {
     }
 
     @Test
-    void bothFinishAfterTheirCommandsAndThenTheMetadataLeaderAreKilled() throws Exception {
+    void allFinishAfterTheirCommandsAndThenTheMetadataLeaderAreKilled() throws Exception {
         ProcessCluster processes = ProcessCluster.open(directory.resolve("nodes"), true);
         try (NodeProcesses nodes = new NodeProcesses(processes, 4, SMALL_JVM, "memory: 32MiB\npreset: many-shards\n");
                 ClusterAdmin admin = nodes.admin(3, TIMEOUT, line -> {})) {
@@ -103,12 +123,19 @@ class OperationsTest {
             run("standby attach carts " + all + " --as spare");
             run("standby attach carts " + all + " --as late --name late");
 
-            // The split waits until the observer has joined the halves.
+            diverge(admin, all, nodes.address(4));
+
+            // The split waits until the observer has joined the halves, and the rejoin until it has deleted its
+            // replica.
             nodes.kill(4);
+            Path saved = directory.resolve("stock.jsonl");
+            ChildProcess rejoin = launch(processes, "rejoin", "standby rejoin stock --save " + saved);
             ChildProcess split = launch(processes, "split", "shards split orders --at m");
             ChildProcess switchover = launch(processes, "switchover", "standby switchover carts " + all);
             split.awaitLine("copying shard orders to orders-b", TIMEOUT);
             switchover.awaitLine("waiting until the standby", TIMEOUT);
+            rejoin.awaitLine("removing shard stock", TIMEOUT);
+            rejoin.kill();
             split.kill();
             switchover.terminate(TIMEOUT);
             assertThat(switchover.output())
@@ -121,6 +148,7 @@ class OperationsTest {
             nodes.restart(4);
             nodes.awaitListening(4);
             run("standby create late --nodes n" + (killed % 3 + 1));
+            nodes.restart(killed);
 
             assertAdoptedAndDone(OperationsAdmin.of(admin));
             assertThat(run("kv get orders-a apple")).isEqualTo("red");
@@ -128,6 +156,13 @@ class OperationsTest {
             run("kv put r quince yellow");
             run("kv put spare bob 2");
             assertThat(run("kv get spare ann")).isEqualTo("1");
+            assertThat(saved).content().contains("unshipped");
+            assertThat(admin.typed().leader(new ShardId("stock")).peers())
+                    .extracting(peer -> peer.id().node() + " " + peer.role().name())
+                    .containsExactlyInAnyOrder("n1 VOTER", "n2 VOTER", "n3 VOTER", "n4 OBSERVER");
+            run("standby attach depot " + all + " --as stock");
+            await().atMost(TIMEOUT)
+                    .untilAsserted(() -> expect(ExitCode.OK, "kv get stock shipped --consistency eventual"));
         }
     }
 
@@ -164,10 +199,49 @@ class OperationsTest {
             expect(ExitCode.UNAVAILABLE, switchover + " --timeout 2s");
             run("kv put orders still writable");
             assertTheNodeNeedsTheRightCluster(node, credentials);
+            assertCallersHoldLocksWhileTheyLive(node, credentials);
 
             run("standby create late --replicas 1");
             assertThat(run(switchover)).contains("shard spare at " + node + " is the primary", "writes paused for");
             assertThat(run("operations list --json")).contains("\"state\":\"done\"", "\"shards\":[\"spare\"]");
+        }
+    }
+
+    private void assertCallersHoldLocksWhileTheyLive(String node, TrialCredentials credentials) {
+        String nowhere = MovableNodes.freeAddresses(1).get(0);
+        SwitchoverOptions options = SwitchoverOptions.of(ORDERS, List.of(nowhere));
+        Supplier<Submission> request = () -> Submission.of(SwitchoverOptions.KIND, options, false, TIMEOUT, false);
+        try (ClusterAdmin admin = ClusterAdmin.of(credentials.certificate("operator"), node)) {
+            OperationsAdmin operations = OperationsAdmin.of(admin);
+            Submission live = request.get();
+            CallerRun.run(
+                    admin,
+                    live,
+                    line -> {},
+                    progress -> {
+                        progress.accept("working");
+                        assertThat(expect(ExitCode.REFUSED, "shards split orders --at m --yes"))
+                                .contains(live.id());
+                        assertThat(expect(ExitCode.REFUSED, "operations abort " + live.id()))
+                                .contains("quorate standby switchover orders " + nowhere + " --abort");
+                        return "over";
+                    },
+                    OperationStatus.Result::of);
+            assertThat(run("operations show " + live.id())).contains("done", "run by its caller", "working", "over");
+
+            // These callers claim the operation, and are never heard of again.
+            String adopted = NodeModules.calls(admin)
+                    .onMetadata(OperationOps.CLAIM, request.get())
+                    .id();
+            expect(ExitCode.UNAVAILABLE, "standby switchover orders " + nowhere + " --yes --timeout 1s");
+            assertThat(run("operations show " + adopted)).contains("failed", "a new command continues the operation");
+            String left = NodeModules.calls(admin)
+                    .onMetadata(OperationOps.CLAIM, request.get())
+                    .id();
+            await().atMost(TIMEOUT).until(() -> run("operations list").contains("waiting for its caller"));
+            assertThat(expect(ExitCode.REFUSED, "shards split orders --into orders,spare --at m --yes"))
+                    .doesNotContain(left);
+            assertThat(operations.get(left).problem().orElseThrow().message()).contains("its caller stopped");
         }
     }
 

@@ -5,16 +5,27 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.operations.OperationsAdmin;
+import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.NextStep;
+import io.quorate.failover.procedure.OperationClient;
+import io.quorate.failover.procedure.OperationStatus;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.Submission;
 import io.quorate.failover.rejoin.RejoinListener;
-import io.quorate.failover.rejoin.RejoinPlan;
+import io.quorate.failover.rejoin.RejoinOptions;
+import io.quorate.failover.rejoin.RejoinPreparation;
+import io.quorate.failover.rejoin.RejoinReport;
+import io.quorate.failover.rejoin.RejoinRequest;
 import io.quorate.failover.rejoin.StandbyRejoin;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +41,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("integration")
 class StandbyRejoinTest {
     private static final List<String> ADDRESSES = MovableNodes.freeAddresses(5);
-    private static final List<String> SHARDS = List.of("raft", "paxos", "blocked", "witnessed", "replaced", "promoted");
+    private static final List<String> SHARDS =
+            List.of("raft", "paxos", "blocked", "witnessed", "delayed", "replaced", "promoted");
     private static final String AT_A = " --server " + ADDRESSES.get(0);
     private static final String AT_B = " --server " + ADDRESSES.get(4);
 
@@ -68,7 +80,7 @@ class StandbyRejoinTest {
             nodes.run("standby attach " + shard + " " + ADDRESSES.get(4) + AT_A);
             nodes.run("kv put " + shard + " first shipped" + AT_A);
         }
-        for (String shard : SHARDS.subList(0, 4)) {
+        for (String shard : SHARDS.subList(0, 5)) {
             nodes.run("peers add " + shard + " " + ADDRESSES.get(2) + " --role observer" + AT_A);
         }
         nodes.run("peers add witnessed " + ADDRESSES.get(3) + " --role witness" + AT_A);
@@ -113,13 +125,20 @@ class StandbyRejoinTest {
     }
 
     private static StandbyRejoin procedure(String shard, Runnable atConfirmation) {
-        return new StandbyRejoin(
-                admin, new ShardId(shard), directory.resolve(shard), false, new Operator(atConfirmation));
+        return new StandbyRejoin(admin, prepare(shard, atConfirmation), Memo.inMemory(), warning -> {});
+    }
+
+    private static RejoinRequest prepare(String shard, Runnable atConfirmation) {
+        return RejoinPreparation.prepare(
+                admin,
+                RejoinOptions.of(new ShardId(shard), directory.resolve(shard)),
+                false,
+                new Operator(atConfirmation));
     }
 
     /** Waits until a new instance would change something. */
-    private static NextStep.Act<RejoinPlan.Saved> nextAct(StandbyRejoin rejoin) {
-        return (NextStep.Act<RejoinPlan.Saved>) await().atMost(MovableNodes.TIMEOUT)
+    private static NextStep.Act<Result> nextAct(StandbyRejoin rejoin) {
+        return (NextStep.Act<Result>) await().atMost(MovableNodes.TIMEOUT)
                 .until(() -> rejoin.next(0), step -> !(step instanceof NextStep.Wait));
     }
 
@@ -148,13 +167,18 @@ class StandbyRejoinTest {
     }
 
     @Test
-    void aCommandThatEndedDuringTheRemovalIsRepeatedAfterARestart() throws IOException {
+    void aRejoinThatItsCallerLeftDuringTheRemovalIsRepeatedAfterARestart() throws IOException {
+        RejoinRequest request = prepare("blocked", () -> {});
         nodes.stop("a3");
-        CommandRun first = nodes.attempt(rejoin("blocked") + " --timeout 5s");
+        try (ClusterAdmin brief =
+                new ClusterAdmin(List.of(ADDRESSES.get(0)), Optional.empty(), Duration.ofSeconds(3), line -> {})) {
+            assertThatThrownBy(() -> new StandbyRejoin(brief, request, Memo.inMemory(), warning -> {}).run(line -> {}))
+                    .isInstanceOf(AdminException.class);
+        }
         nodes.stop("a1");
         nodes.start("a1", ADDRESSES.get(0), List.of());
         nodes.start("a3", ADDRESSES.get(2), List.of());
-        assertThat(first.status()).as("%s", first).isEqualTo(ExitCode.INDETERMINATE.status());
+
         await().atMost(MovableNodes.TIMEOUT).until(() -> admin.typed().shards().stream()
                 .noneMatch(shard -> shard.descriptor().shard().value().equals("blocked")));
         String unfinished = status();
@@ -172,12 +196,12 @@ class StandbyRejoinTest {
     @ValueSource(strings = {"raft", "paxos"})
     void aNewInstanceContinuesAfterEachStepAndLateStepsDoNoHarm(String shard) {
         assertThat(procedure(shard, () -> {}).nextOfAbort(0)).isInstanceOf(NextStep.Undone.class);
-        List<NextStep.Act<RejoinPlan.Saved>> taken = new ArrayList<>();
+        List<NextStep.Act<Result>> taken = new ArrayList<>();
         StandbyRejoin rejoin;
         do {
             rejoin = procedure(
                     shard,
-                    () -> assertThat(taken).as("steps before a confirmation").hasSize(1));
+                    () -> assertThat(taken).as("steps before a confirmation").isEmpty());
             taken.add(nextAct(rejoin));
             taken.get(taken.size() - 1).change().run();
             StandbyRejoin stopped = rejoin;
@@ -191,6 +215,29 @@ class StandbyRejoinTest {
         assertThat(nodes.run("kv get " + shard + " second --consistency eventual" + AT_A))
                 .isEqualTo("followed");
         assertThat(status()).doesNotContain("rejoin_unfinished");
+    }
+
+    @Test
+    void aCommandThatTimesOutLeavesItsRejoinToTheCluster() throws IOException {
+        nodes.stop("a3");
+        CommandRun first = nodes.attempt(rejoin("delayed") + " --timeout 3s");
+        String id = nodes.run(rejoin("delayed") + " --detach").split(" ")[1];
+        CommandRun abort = nodes.attempt("operations abort " + id + AT_A);
+        nodes.start("a3", ADDRESSES.get(2), List.of());
+
+        assertThat(first.status()).as("%s", first).isEqualTo(ExitCode.INDETERMINATE.status());
+        assertThat(first.err()).contains(id + " continues in the cluster");
+        assertThat(abort.err()).contains("cannot be undone");
+        await().atMost(MovableNodes.TIMEOUT)
+                .until(() -> OperationsAdmin.of(admin).get(id).hasEnded());
+        assertThat(OperationsAdmin.of(admin)
+                        .await(id, line -> {})
+                        .result()
+                        .orElseThrow()
+                        .reportAs(RejoinReport.class)
+                        .lines())
+                .isOne();
+        assertFollows("delayed");
     }
 
     @Test
@@ -213,8 +260,15 @@ class StandbyRejoinTest {
         assertThat(file).hasContent("other");
         Files.delete(file);
 
-        StandbyRejoin rejoin = procedure("promoted", () -> nodes.run("standby promote promoted --yes" + AT_A));
-        assertThatThrownBy(rejoin::run).hasMessageContaining("took entries while");
+        RejoinRequest confirmed = prepare("promoted", () -> {});
+        assertThatThrownBy(() -> prepare("promoted", () -> nodes.run("standby promote promoted --yes" + AT_A)))
+                .hasMessageContaining("took entries while");
+        OperationClient operations = new OperationClient(admin);
+        OperationStatus late = operations.awaitEnd(
+                operations.submit(Submission.of(RejoinOptions.KIND, confirmed, false, MovableNodes.TIMEOUT, false)),
+                line -> {});
+        assertThat(late.problem().orElseThrow().message()).contains("took entries while");
+        assertThat(late.problem().orElseThrow().changed()).isFalse();
         assertThat(nodes.run("kv get promoted unshipped" + AT_A)).isEqualTo("acknowledged");
     }
 }

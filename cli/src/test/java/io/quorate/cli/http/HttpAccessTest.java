@@ -74,6 +74,8 @@ class HttpAccessTest {
             reader GET /api/v1/operations
             reader GET /api/v1/operations/{operation}
             operator POST /api/v1/operations/{operation}/abort
+            operator GET /api/v1/shards/{shard}/rejoin
+            operator POST /api/v1/shards/{shard}/rejoin
             operator POST /api/v1/shards/{shard}/split
             operator POST /api/v1/shards/{shard}/switchover
             reader GET /api/v1/backups/schedule

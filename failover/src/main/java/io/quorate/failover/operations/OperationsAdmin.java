@@ -11,10 +11,17 @@ import io.quorate.failover.procedure.OperationClient;
 import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.OperationStatus.State;
 import io.quorate.failover.procedure.Submission;
+import io.quorate.failover.rejoin.RejoinException;
+import io.quorate.failover.rejoin.RejoinListener;
+import io.quorate.failover.rejoin.RejoinOptions;
+import io.quorate.failover.rejoin.RejoinPreparation;
+import io.quorate.failover.rejoin.RejoinPreview;
+import io.quorate.failover.rejoin.RejoinReport;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -27,11 +34,13 @@ import java.util.function.Consumer;
 public final class OperationsAdmin {
     static final long DEFAULT_PAUSE_MILLIS = 10_000;
 
+    private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final OperationClient client;
     private final ClusterPlaces places;
 
     private OperationsAdmin(ClusterAdmin admin) {
+        this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.client = new OperationClient(admin);
         this.places = new ClusterPlaces(admin);
@@ -90,6 +99,35 @@ public final class OperationsAdmin {
     /** Returns the finished backups that the metadata leader sees in a place that it allows, the oldest first. It needs the role operator. */
     public List<BackupInfo> listBackups(String place) {
         return places.list(place);
+    }
+
+    /**
+     * Says what a rejoin would take away from a former primary, and changes nothing.
+     *
+     * @throws AdminException {@code REFUSED} if the shard needs no rejoin
+     */
+    public RejoinPreview previewRejoin(ShardId shard) {
+        try {
+            return RejoinPreparation.preview(admin, shard);
+        } catch (RejoinException e) {
+            throw e.asAdminException();
+        }
+    }
+
+    /**
+     * As {@link #startSplit}, in a former primary's cluster. It first saves what only that shard has, in this call. The cluster removes the
+     * shard only if it has taken no write since. The result's report is a {@link RejoinReport}.
+     *
+     * @param notes hears which protection ends, and any doubt about where the logs differ
+     */
+    public OperationStatus startRejoin(RejoinOptions options, Consumer<String> notes) {
+        try {
+            return start(
+                    RejoinOptions.KIND,
+                    RejoinPreparation.prepare(admin, options, true, RejoinListener.confirmed(notes)));
+        } catch (RejoinException e) {
+            throw e.asAdminException();
+        }
     }
 
     private OperationStatus start(String kind, Record options) {

@@ -25,20 +25,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The part of a rejoin that precedes the removal. It needs the caller's file, and leaves the shard as it is. Blocking. */
+/** The part of a rejoin that precedes the removal. It runs in the caller, and leaves the shard as it is. Blocking. */
 final class FormerPrimary {
     private final ClusterAdmin admin;
     private final ShardId shard;
-    private final RejoinListener listener;
+
     private final ReplicaStatus leader;
     private final LogFork fork;
     private final Listing objects;
 
     /** @throws RejoinException unless the shard is a former primary that needs a rejoin */
-    FormerPrimary(ClusterAdmin admin, ShardId shard, boolean dropFiles, RejoinListener listener) {
+    FormerPrimary(ClusterAdmin admin, ShardId shard, boolean dropFiles) {
         this.admin = admin;
         this.shard = shard;
-        this.listener = listener;
+
         this.leader = admin.typed().leader(shard);
         if (!leader.isStandby() || leader.fork().isEmpty()) {
             throw new RejoinException(
@@ -75,42 +75,81 @@ final class FormerPrimary {
         return files;
     }
 
+    RejoinPreview preview() {
+        return new RejoinPreview(
+                shard,
+                fork.common().value(),
+                leader.appliedLsn(),
+                fork.doubt().isEmpty(),
+                UserFiles.of(objects),
+                FencedLog.of(leader).version());
+    }
+
     /**
-     * Saves what only this shard has, and returns the plan with which it may be removed.
+     * Saves what only this shard has, and returns the request with which it may be removed.
      *
      * @param declared reads the voters that the shard should have, which may change while the file is written
      */
-    RejoinPlan save(RejoinFile file, Supplier<DeclaredVoters> declared) {
-        explainFork();
+    RejoinRequest save(RejoinOptions options, RejoinListener listener, Supplier<DeclaredVoters> declared) {
+        FencedLog confirmed = FencedLog.of(leader);
+        if (options.version()
+                .filter(version -> !version.equals(confirmed.version()))
+                .isPresent()) {
+            throw new RejoinException(
+                    Reason.REFUSED, "shard " + shard + " is not as it was in that preview; nothing was changed");
+        }
+        explainFork(listener);
         listener.confirm();
+        RejoinReport saved = options.file()
+                .map(file -> saveTo(new RejoinFile(file), listener))
+                .orElseGet(this::setAside);
+        List<String> advice = tieringAdvice();
+        new EndingProtection(admin, listener::note).announce(shard);
+        DeclaredVoters places = declared.get();
+        ReplicaStatus last = admin.typed().leader(shard);
+        confirmed.requireUnchanged(last, options.file().map(Object::toString).orElseGet(saved::place));
+        RejoinPlan plan = new RejoinPlan(
+                last.descriptor().orElseThrow().withPeers(last.peers()),
+                Math.max(places.count(), DeclaredVoters.among(last.peers())),
+                places.vacancies(),
+                saved,
+                advice);
+        return new RejoinRequest(shard, Optional.of(plan), Optional.of(confirmed));
+    }
+
+    private RejoinReport saveTo(RejoinFile file, RejoinListener listener) {
         boolean inLog = logReaches(fork.common().next());
-        long lines = file.save(inLog ? this::writeEntries : this::writeState, !inLog);
-        RejoinPlan.Saved saved = new RejoinPlan.Saved(
-                file.path().toAbsolutePath().toString(),
+        long lines = file.save(inLog ? this::writeEntries : out -> writeState(out, listener), !inLog);
+        RejoinReport saved = new RejoinReport(
+                Optional.of(file.path().toAbsolutePath().toString()),
                 fork.common().value(),
                 fork.doubt().isEmpty(),
                 !inLog,
-                lines);
-        listener.progress(saved.describe() + " saved to " + file.path());
+                lines,
+                Optional.empty());
+        listener.progress(saved.content() + " saved to " + file.path());
         if (inLog && fork.successorRemoved()) {
             // The file has only the entries after the fork, and a removed successor no longer has those before it.
             SetAsideReplica copy = copy("it rejoined a successor that had been removed");
             listener.note("the successor was removed, so the whole shard is kept; see 'quorate salvage read "
                     + copy.id() + "'");
         }
-        List<String> advice = tieringAdvice();
-        new EndingProtection(admin, listener::note).announce(shard);
-        DeclaredVoters places = declared.get();
-        ReplicaStatus last = requireUnchanged(file);
-        return new RejoinPlan(
-                last.descriptor().orElseThrow().withPeers(last.peers()),
-                Math.max(places.count(), DeclaredVoters.among(last.peers())),
-                places.vacancies(),
-                saved,
-                advice);
+        return saved;
     }
 
-    private void explainFork() {
+    private RejoinReport setAside() {
+        SetAsideReplica copy = copy("it rejoined its successor, which may lack its entries after " + fork.common());
+        try {
+            requireWhole(copy);
+        } catch (RejoinException e) {
+            new ClusterSalvage(NodeModules.calls(admin), line -> {}).discard(copy);
+            throw e;
+        }
+        return new RejoinReport(
+                Optional.empty(), fork.common().value(), fork.doubt().isEmpty(), true, 0, Optional.of(copy.id()));
+    }
+
+    private void explainFork(RejoinListener listener) {
         // The fork is at the promotion, unless the shard was restored from a backup.
         long expected =
                 Math.min(leader.appliedLsn(), leader.fork().orElseThrow().value());
@@ -153,18 +192,24 @@ final class FormerPrimary {
     }
 
     /** Writes what {@code quorate salvage read} would. */
-    private void writeState(OutputStream out) throws IOException {
+    private void writeState(OutputStream out, RejoinListener listener) throws IOException {
         listener.note("the log does not reach back to the fork, so all keys of the shard are saved");
         ClusterSalvage salvage = new ClusterSalvage(NodeModules.calls(admin), listener::progress);
         SetAsideReplica copy = copy("'quorate standby rejoin' copied it");
         try {
-            if (copy.lastLsn() < leader.appliedLsn()) {
-                throw new IOException("the leader's copy ends at entry " + copy.lastLsn() + " of " + leader.appliedLsn()
-                        + "; run 'quorate snapshot take' first");
-            }
+            requireWhole(copy);
             salvage.read(leader.address(), copy, out);
         } finally {
             salvage.discard(copy); // The shard itself still has all of it.
+        }
+    }
+
+    private void requireWhole(SetAsideReplica copy) {
+        if (copy.lastLsn() < leader.appliedLsn() || !copy.unread().isEmpty()) {
+            throw new RejoinException(
+                    Reason.NOT_SAVED,
+                    "the leader's copy ends at entry " + copy.lastLsn() + " of " + leader.appliedLsn()
+                            + "; the shard is unchanged, so run 'quorate snapshot take' and try again");
         }
     }
 
@@ -182,32 +227,5 @@ final class FormerPrimary {
                         + policy.form().chunkBytes() + " bytes and " + policy.keepBytes()
                         + " bytes as copies; a standby cannot, so run 'quorate raid tier' once it is promoted")
                 .toList();
-    }
-
-    /** The shard may have been promoted or recreated while the operator was asked, or while its entries were saved. */
-    private ReplicaStatus requireUnchanged(RejoinFile file) {
-        ReplicaStatus now = admin.typed().leader(shard);
-        if (now.catchingUp()) {
-            throw new RejoinException(
-                    Reason.UNAVAILABLE,
-                    "the leader of shard " + shard + " cannot apply its log: "
-                            + now.problem().orElse("") + "; nothing was changed");
-        }
-        if (!now.generation().equals(leader.generation())) {
-            throw new RejoinException(
-                    Reason.REFUSED,
-                    "shard " + shard + " was recreated or recovered while " + file.path()
-                            + " was written; nothing was changed");
-        }
-        // A fenced shard still logs control entries, but only a new timeline can bring it a write.
-        boolean stayedFenced = now.fork().isPresent()
-                && now.history().isPresent()
-                && now.history().equals(leader.history());
-        if (!now.isStandby() || now.appliedLsn() > leader.appliedLsn() && !stayedFenced) {
-            throw new RejoinException(
-                    Reason.REFUSED,
-                    "shard " + shard + " took entries while " + file.path() + " was written; nothing was changed");
-        }
-        return now;
     }
 }

@@ -1,5 +1,7 @@
 package io.quorate.failover.rejoin;
 
+import io.quorate.statemachine.service.AdminException;
+
 /** A rejoin that has ended before it removed the shard, which is therefore unchanged. */
 public final class RejoinException extends RuntimeException {
     private static final long serialVersionUID = 1;
@@ -24,6 +26,17 @@ public final class RejoinException extends RuntimeException {
     RejoinException(Reason reason, String message, Throwable cause) {
         super(message, cause);
         this.reason = reason;
+    }
+
+    /** Returns it as the library and HTTP report it. */
+    public AdminException asAdminException() {
+        String error =
+                switch (reason) {
+                    case REFUSED, FILE_EXISTS -> "REFUSED";
+                    case UNAVAILABLE -> "BEHIND";
+                    case NOT_SAVED -> "FAILED";
+                };
+        return new AdminException(error, getMessage(), this);
     }
 
     public Reason reason() {

@@ -117,7 +117,7 @@ public final class RejoinModule implements NodeModule {
                 "",
                 shard,
                 "the rejoin of shard " + shard + " has not finished; what only it had is in "
-                        + plan.saved().file(),
+                        + plan.saved().place(),
                 List.of(NextAction.WAIT, NextAction.run("standby", "rejoin", shard, "--save", "{file}")));
     }
 }

@@ -20,24 +20,7 @@ import java.util.List;
  * @param advice the settings that the operator must make again, because a standby cannot have them
  */
 public record RejoinPlan(
-        ShardDescriptor former, int voters, List<Vacancy> vacancies, Saved saved, List<String> advice) {
-    /**
-     * What only the former primary had.
-     *
-     * @param file an absolute path on the machine of the caller that began the rejoin
-     * @param fork the last LSN that the successor is known to have
-     * @param exact whether the successor has none of the later entries
-     * @param wholeState whether the file has all keys, because the log did not reach back to the fork
-     */
-    public record Saved(String file, long fork, boolean exact, boolean wholeState, long lines) {
-        /** Names the content, as the subject of a sentence. */
-        public String describe() {
-            return wholeState
-                    ? "its whole state, " + lines + (lines == 1 ? " line," : " lines,")
-                    : lines + (lines == 1 ? " entry" : " entries");
-        }
-    }
-
+        ShardDescriptor former, int voters, List<Vacancy> vacancies, RejoinReport saved, List<String> advice) {
     public RejoinPlan {
         vacancies = List.copyOf(vacancies);
         advice = List.copyOf(advice);

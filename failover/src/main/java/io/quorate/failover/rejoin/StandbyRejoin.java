@@ -1,18 +1,16 @@
 package io.quorate.failover.rejoin;
 
+import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.NextStep;
+import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
-import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters.Vacancy;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
@@ -21,146 +19,174 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Saves what only a former primary has, removes it, and recreates it as a standby with the same engine and members. The removal is the
- * point of no return. From there on, each step follows from the stored {@link RejoinPlan} and the shard's record. Blocking; owned by one
- * thread.
+ * Removes a former primary that {@link RejoinPreparation} has saved, and recreates it as a standby with the same engine and members. The
+ * removal is the point of no return. From there on, each step follows from the {@link RejoinPlan} and the shard's record. Blocking; owned
+ * by one thread.
  */
-public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
+public final class StandbyRejoin implements Procedure<Result> {
     private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Stored before the removal is sent, so that no abort succeeds while that may still arrive. */
+    record Removing(boolean sent) {}
 
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
+    private final RejoinCalls cluster;
     private final ShardId shard;
-    private final RejoinFile file;
-    private final boolean dropFiles;
-    private final RejoinListener listener;
+    private final RejoinRequest request;
+    private final Memo memo;
+    private final Consumer<String> warnings;
 
-    /** Kept once it is known, because it never changes, and a metadata leader of release 0.3 cannot store it. */
-    private Optional<RejoinPlan> known = Optional.empty();
+    /** Present once the shard is removed. A metadata leader of release 0.3 cannot store it. */
+    private Optional<RejoinPlan> known;
 
-    private boolean finished;
+    private Optional<Result> result = Optional.empty();
+    private Optional<NextStep.Wait<Result>> waiting = Optional.empty();
+    private long waitingSinceNanos;
 
-    /**
-     * @param file where to save the entries; it is not used if an earlier rejoin has saved them and removed the shard
-     * @param dropFiles whether the shard's striped files may be given up
-     */
-    public StandbyRejoin(ClusterAdmin admin, ShardId shard, Path file, boolean dropFiles, RejoinListener listener) {
+    /** @param warnings hears what the operator must know before the end */
+    public StandbyRejoin(ClusterAdmin admin, RejoinRequest request, Memo memo, Consumer<String> warnings) {
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
-        this.shard = shard;
-        this.file = new RejoinFile(file);
-        this.dropFiles = dropFiles;
-        this.listener = listener;
+        this.shard = request.shard();
+        this.cluster = new RejoinCalls(admin, shard);
+        this.request = request;
+        this.memo = memo;
+        this.warnings = warnings;
+        this.known = request.confirmed().isEmpty() ? request.plan() : Optional.empty();
     }
 
-    /** Takes all steps in the calling thread. The admin's timeout limits each wait. */
-    public RejoinPlan.Saved run() {
-        while (true) {
-            NextStep<RejoinPlan.Saved> step = next(System.nanoTime());
-            if (step instanceof NextStep.Done<RejoinPlan.Saved> done) {
-                return done.result();
-            } else if (step instanceof NextStep.Act<RejoinPlan.Saved> act) {
-                if (!act.progress().isEmpty()) {
-                    listener.progress(act.progress());
-                }
+    /** Says what a rejoin has done, given the name of the place where it has saved. */
+    public static String describe(ShardId shard, RejoinReport saved, String place) {
+        return "shard " + shard + " is a standby that waits for its primary; " + saved.content()
+                + (saved.wholeState() ? " is in " : " behind entry " + saved.fork() + " are in ") + place;
+    }
+
+    /** Takes all steps in the calling thread. */
+    public Result run(Consumer<String> progress) {
+        NextStep<Result> last = null;
+        while (result.isEmpty()) {
+            NextStep<Result> step = next(System.nanoTime());
+            if (step instanceof NextStep.Act<Result> act) {
+                progress.accept(act.progress());
                 act.change().run();
-            } else if (step instanceof NextStep.Wait<RejoinPlan.Saved> wait) {
-                listener.progress(wait.progress());
-                awaitChangeOf(wait);
-            } else if (step instanceof NextStep.Undone<RejoinPlan.Saved> undone) {
-                throw new IllegalStateException("undone without an abort: " + undone.message());
+            } else if (step instanceof NextStep.Wait<Result> wait) {
+                if (!wait.equals(last)) {
+                    progress.accept(wait.progress());
+                }
+                Attempts.rest(Duration.ofNanos(wait.nanos()), "the rejoin of shard " + shard);
+            } else if (step instanceof NextStep.Done<Result> || step instanceof NextStep.Undone<Result>) {
+                throw new IllegalStateException("ended without a result: " + step);
             } else {
                 throw new AssertionError("unhandled: " + step);
             }
+            last = step;
         }
+        return result.get();
     }
 
-    private void awaitChangeOf(NextStep.Wait<RejoinPlan.Saved> wait) {
-        String what = "the rejoin of shard " + shard;
-        if (Attempts.settled(calls.deadline(), what, () -> next(System.nanoTime()), step -> !step.equals(wait))
-                .equals(wait)) {
+    /** The admin's timeout limits each wait. */
+    @Override
+    public NextStep<Result> next(long nowNanos) {
+        NextStep<Result> step = result.<NextStep<Result>>map(NextStep.Done::new).orElseGet(this::decide);
+        if (!waiting.equals(Optional.of(step))) {
+            waiting = step instanceof NextStep.Wait<Result> wait ? Optional.of(wait) : Optional.empty();
+            waitingSinceNanos = nowNanos;
+        } else if (nowNanos - waitingSinceNanos > calls.timeout().toNanos()) {
             throw new AdminException(
                     "BEHIND",
-                    what + " is still " + wait.progress()
+                    "the rejoin of shard " + shard + " is still "
+                            + waiting.get().progress()
                             + "; start the nodes that are down, or remove lost ones with 'quorate nodes remove'");
         }
+        return step;
     }
 
-    @Override
-    public NextStep<RejoinPlan.Saved> next(long nowNanos) {
-        if (finished) {
-            return new NextStep.Done<>(known.orElseThrow().saved());
-        }
-        if (plan().isEmpty()) {
-            FormerPrimary former = new FormerPrimary(admin, shard, dropFiles, listener);
-            if (record().filter(ShardRecord::split).isPresent()) {
-                throw new RejoinException(
-                        RejoinException.Reason.REFUSED,
-                        "shard " + shard + " was split, so no standby can take its name");
+    private NextStep<Result> decide() {
+        // The record is read first, so that a removal by another rejoin is seen together with its plan.
+        Optional<ShardRecord> found = cluster.record();
+        if (known.isEmpty()) {
+            RejoinPlan wanted = request.plan()
+                    .orElseThrow(() -> new AdminException(
+                            "REFUSED",
+                            "the rejoin of shard " + shard + " has just ended; see 'quorate operations list'"));
+            known = storedPlan();
+            if (known.isPresent()) {
+                return decide();
             }
-            return new NextStep.Act<>("", () -> remove(former));
+            if (found.filter(record -> isFormerPrimary(wanted, record)).isPresent()) {
+                requireAsConfirmed(wanted);
+                return new NextStep.Act<>("removing shard " + shard, () -> remove(wanted));
+            }
+            if (memo.read(Removing.class).isEmpty()) {
+                throw new AdminException(
+                        "CHANGED", "another command has removed, recovered or recreated shard " + shard);
+            }
+            known = Optional.of(wanted);
         }
-        RejoinPlan plan = known.orElseThrow();
-        Optional<ShardRecord> found = record();
+        RejoinPlan plan = known.get();
         if (found.isEmpty()) {
-            return new NextStep.Act<>("", () -> create(plan));
+            return new NextStep.Act<>("creating the standby " + shard, () -> create(plan));
         }
         ShardRecord record = found.get();
         if (record.state() != ShardInfo.State.ACTIVE) {
             return waitFor(record);
         }
-        if (!isStandbyOf(plan, record.descriptor())) {
-            return new NextStep.Act<>("", () -> forget(plan));
+        if (!cluster.isStandbyOf(plan, record.descriptor())) {
+            return new NextStep.Act<>("ending the rejoin of shard " + shard, () -> {
+                throw new AdminException("REFUSED", cluster.forget(plan));
+            });
         }
         return configure(plan, record);
     }
 
+    private static boolean isFormerPrimary(RejoinPlan plan, ShardRecord record) {
+        return record.state() == ShardInfo.State.ACTIVE
+                && record.descriptor().groupId().equals(plan.former().groupId());
+    }
+
+    private Optional<RejoinPlan> storedPlan() {
+        Optional<UUID> group = request.plan().map(plan -> plan.former().groupId());
+        return cluster.storedPlan()
+                .filter(plan -> group.equals(Optional.of(plan.former().groupId())));
+    }
+
     @Override
-    public NextStep<RejoinPlan.Saved> nextOfAbort(long nowNanos) {
-        if (plan().isPresent()) {
+    public NextStep<Result> nextOfAbort(long nowNanos) {
+        if (known.isPresent()
+                || memo.read(Removing.class).isPresent()
+                || storedPlan().isPresent()) {
             throw new AdminException(
-                    "REFUSED", "the rejoin has removed shard " + shard + ", and cannot be undone; repeat it to finish");
+                    "REFUSED", "the rejoin has begun to remove shard " + shard + ", and cannot be undone");
         }
         return new NextStep.Undone<>("shard " + shard + " is unchanged");
     }
 
-    private Optional<RejoinPlan> plan() {
-        known = known.or(
-                () -> ifSupported(RejoinModule.PLAN, new LogOps.Of(shard)).flatMap(RejoinModule.Stored::plan));
-        return known;
-    }
-
-    private Optional<ShardRecord> record() {
-        return calls.onMetadata(ShardOps.LIST, new ShardOps.Find(Optional.of(shard.value()))).shards().stream()
-                .filter(record -> record.descriptor().shard().equals(shard))
-                .findAny();
-    }
-
-    /** Returns nothing if the metadata leader runs an earlier release, or is embedded without failover. */
-    private <Q, R> Optional<R> ifSupported(AdminOperation<Q, R> operation, Q request) {
+    private void requireAsConfirmed(RejoinPlan plan) {
         try {
-            return Optional.of(calls.onMetadata(operation, request));
-        } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
-                throw e;
-            }
-            return Optional.empty();
+            request.confirmed()
+                    .orElseThrow()
+                    .requireUnchanged(admin.typed().leader(shard), plan.saved().place());
+        } catch (RejoinException e) {
+            throw e.asAdminException();
         }
     }
 
-    private void remove(FormerPrimary former) {
-        RejoinPlan plan =
-                former.save(file, () -> record().map(ShardRecord::declared).orElse(DeclaredVoters.NONE));
-        Optional<RejoinPlan> stored = ifSupported(RejoinModule.BEGIN, plan);
+    private void remove(RejoinPlan plan) {
+        memo.write(new Removing(true));
+        requireAsConfirmed(plan);
+        Optional<RejoinPlan> stored = cluster.ifSupported(RejoinModule.BEGIN, plan);
         if (stored.isEmpty()) {
-            listener.note(
+            warnings.accept(
                     "the leader of meta cannot record this rejoin; if it is interrupted, run 'quorate standby create "
                             + shard + "' with application " + plan.former().application() + ", engine "
                             + plan.former().consensus()
@@ -176,7 +202,7 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
         known = Optional.of(stored.orElse(plan));
     }
 
-    private NextStep<RejoinPlan.Saved> waitFor(ShardRecord record) {
+    private NextStep<Result> waitFor(ShardRecord record) {
         String nodes = record.descriptor().peers().stream()
                 .map(peer -> peer.id().node())
                 .filter(node -> !record.done().contains(node))
@@ -209,56 +235,36 @@ public final class StandbyRejoin implements Procedure<RejoinPlan.Saved> {
                         plan.former().consensus());
     }
 
-    /** An operator may have created the shard by hand, or used the standby for so long that it was promoted. */
-    private boolean isStandbyOf(RejoinPlan plan, ShardDescriptor present) {
-        if (present.groupId().equals(plan.former().groupId())
-                || !present.standby()
-                || !present.application().equals(plan.former().application())) {
-            return false;
-        }
-        ReplicaStatus leader = admin.typed().leader(shard);
-        return leader.isStandby() && leader.fork().isEmpty();
-    }
-
-    /** Ends a plan that no longer applies, so that the next step judges the present shard. */
-    private void forget(RejoinPlan plan) {
-        end(plan);
-        known = Optional.empty();
-        listener.note(
-                "an unfinished rejoin of shard " + shard + " is ended, because the shard was created or promoted since;"
-                        + " its entries are in " + plan.saved().file());
-    }
-
-    private NextStep<RejoinPlan.Saved> configure(RejoinPlan plan, ShardRecord standby) {
+    private NextStep<Result> configure(RejoinPlan plan, ShardRecord standby) {
         List<Peer> members = standby.descriptor().peers();
         for (NodeRecord observer : remaining(plan, Role.OBSERVER)) {
             if (members.stream().noneMatch(peer -> peer.id().node().equals(observer.node()))) {
-                return new NextStep.Act<>("", () -> admin.addPeer(shard, observer.address(), Role.OBSERVER));
+                return new NextStep.Act<>(
+                        "adding the observer " + observer.node(),
+                        () -> admin.addPeer(shard, observer.address(), Role.OBSERVER));
             }
         }
-        return new NextStep.Act<>("", () -> finish(plan, standby.descriptor()));
+        return new NextStep.Act<>("finishing the rejoin of shard " + shard, () -> finish(plan, standby.descriptor()));
     }
 
     /** A witness needs a feature level that a standby gets only with its primary's log, so the metadata keeps its place. */
     private void finish(RejoinPlan plan, ShardDescriptor standby) {
+        List<String> notes = new ArrayList<>();
         for (Vacancy place : plan.unfilled(standby.peers())) {
-            boolean kept = ifSupported(
+            boolean kept = cluster.ifSupported(
                             ShardOps.VACATE,
                             new ShardOps.Vacate(shard.value(), standby.generation(), plan.voters(), place))
                     .isPresent();
-            listener.note("shard " + shard + " lacks its " + (place.role() == Role.WITNESS ? "witness " : "voter ")
+            notes.add("shard " + shard + " lacks its " + (place.role() == Role.WITNESS ? "witness " : "voter ")
                     + place.successor()
                     + "; once the standby follows, "
                     + (kept
                             ? "automatic failover or 'quorate repair' fills that place"
                             : "add it with 'quorate peers add'"));
         }
-        plan.advice().forEach(listener::note);
-        end(plan);
-        finished = true;
-    }
-
-    private void end(RejoinPlan plan) {
-        ifSupported(RejoinModule.END, new RejoinModule.End(shard, plan.former().groupId()));
+        notes.addAll(plan.advice());
+        cluster.end(plan);
+        result =
+                Optional.of(Result.of(describe(shard, plan.saved(), plan.saved().place()), notes, plan.saved()));
     }
 }

@@ -78,6 +78,8 @@ public final class ClusterApi implements NodeModule {
                 status("backups/schedule", ScheduleOps.GET, BackupApi::schedule, ApiInput.TIMEOUT),
                 admin("PUT", "backups/schedule", ScheduleOps.SET, BackupApi::setSchedule),
                 admin("DELETE", "backups/schedule", ScheduleOps.REMOVE, BackupApi::removeSchedule),
+                admin("GET", "shards/{shard}/rejoin", OperationOps.SUBMIT, OperationApi::previewRejoin),
+                admin("POST", "shards/{shard}/rejoin", OperationOps.SUBMIT, OperationApi::rejoin),
                 admin("POST", "shards/{shard}/split", OperationOps.SUBMIT, OperationApi::split),
                 admin("POST", "shards/{shard}/switchover", OperationOps.SUBMIT, OperationApi::switchover));
     }

@@ -4,6 +4,8 @@ import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.failover.operations.SplitOptions;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.procedure.OperationStatus;
+import io.quorate.failover.rejoin.RejoinOptions;
+import io.quorate.failover.rejoin.RejoinPreview;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
@@ -47,6 +49,10 @@ final class OperationApi {
         }
     }
 
+    record NewRejoin(String version, boolean dropFiles, boolean confirm) {}
+
+    record RejoinView(String shard, long fork, long lastLsn, boolean exact, List<String> files, String version) {}
+
     private OperationApi() {}
 
     static HttpReply list(ClusterGateway cluster, HttpCall call) {
@@ -88,6 +94,26 @@ final class OperationApi {
                 request.confirm(),
                 "shard " + shard + " will take no more writes here, and its clients must move to the standby");
         return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startSwitchover(options)));
+    }
+
+    static HttpReply previewRejoin(ClusterGateway cluster, HttpCall call) {
+        ShardId shard = ApiInput.shard(call);
+        RejoinPreview preview =
+                cluster.read(call, admin -> OperationsAdmin.of(admin).previewRejoin(shard));
+        return ApiJson.ok(new RejoinView(
+                shard.value(), preview.fork(), preview.lastLsn(), preview.exact(), preview.files(), preview.version()));
+    }
+
+    /** A request names no file, because that would be one of the node's. */
+    static HttpReply rejoin(ClusterGateway cluster, HttpCall call) {
+        NewRejoin request = ApiJson.read(call, NewRejoin.class);
+        ShardId shard = ApiInput.shard(call);
+        ApiInput.requireConfirmed(
+                request.confirm(),
+                "shard " + shard + " will be set aside on one node, and recreated as an empty standby");
+        RejoinOptions options =
+                new RejoinOptions(shard, Optional.empty(), request.dropFiles(), Optional.ofNullable(request.version()));
+        return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startRejoin(options, note -> {})));
     }
 
     static HttpReply accepted(OperationStatus operation) {

@@ -4,14 +4,24 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnOneShard;
+import io.quorate.failover.procedure.Memo;
+import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.rejoin.RejoinException;
 import io.quorate.failover.rejoin.RejoinListener;
-import io.quorate.failover.rejoin.RejoinPlan;
+import io.quorate.failover.rejoin.RejoinOptions;
+import io.quorate.failover.rejoin.RejoinPreparation;
+import io.quorate.failover.rejoin.RejoinReport;
+import io.quorate.failover.rejoin.RejoinRequest;
 import io.quorate.failover.rejoin.StandbyRejoin;
+import io.quorate.statemachine.node.ClusterAdmin;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Brings a former primary back. */
@@ -22,7 +32,7 @@ import picocli.CommandLine.Option;
             "",
             "It first saves the entries that the new primary lacks, one JSON object per line, and counts them; they"
                     + " may have been acknowledged. It then recreates the shard as a standby, which you attach to the new"
-                    + " primary. Repeat the command if it was interrupted.",
+                    + " primary. From feature level 10, the cluster finishes it once the entries are saved; otherwise repeat the command if it was interrupted.",
             "",
             "The two logs are compared to find these entries: a primary that was restored from a backup has some from before the"
                     + " promotion. If the logs cannot be compared, all entries that the standby did not confirm are saved.",
@@ -47,30 +57,40 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             description = "Give up the shard's striped files, which its successor does not have.")
     private boolean dropFiles;
 
+    @Mixin
+    private Following following;
+
     @Override
     public void run() {
-        RejoinPlan.Saved saved;
         try {
-            saved = withAdmin(admin -> new StandbyRejoin(admin, shard(), file, dropFiles, new Operator()).run());
+            withAdmin(this::rejoin).ifPresent(this::print);
         } catch (RejoinException e) {
             throw new CommandFailure(exitCode(e.reason()), e.getMessage(), e);
         }
-        // An interrupted rejoin may have saved the entries to another file.
-        String where = saved.file().equals(file.toAbsolutePath().toString()) ? file.toString() : saved.file();
-        printResult(
-                Map.of(
-                        "shard",
-                        shard(),
-                        "fork",
-                        saved.fork(),
-                        "exact",
-                        saved.exact(),
-                        "saved",
-                        saved.lines(),
-                        "file",
-                        where),
-                "shard " + shard() + " is a standby that waits for its primary; " + saved.describe()
-                        + (saved.wholeState() ? " is in " : " behind entry " + saved.fork() + " are in ") + where);
+    }
+
+    private Optional<Result> rejoin(ClusterAdmin admin) {
+        RejoinOptions options = new RejoinOptions(shard(), Optional.of(file), dropFiles, Optional.empty());
+        RejoinRequest request = RejoinPreparation.prepare(admin, options, following.detaches(), new Operator());
+        return following.run(
+                admin,
+                output(),
+                Following.Request.of(RejoinOptions.KIND, request, Map.of("shard", shard())),
+                result -> result,
+                () -> new StandbyRejoin(admin, request, Memo.inMemory(), output()::note).run(output()::progress));
+    }
+
+    private void print(Result result) {
+        result.notes().forEach(output()::note);
+        RejoinReport saved = result.reportAs(RejoinReport.class);
+        // An interrupted rejoin may have saved the entries elsewhere.
+        String where = saved.file()
+                .map(path -> path.equals(file.toAbsolutePath().toString()) ? file.toString() : path)
+                .orElse("");
+        Map<String, Object> json = new HashMap<>(Map.of(
+                "shard", shard(), "fork", saved.fork(), "exact", saved.exact(), "saved", saved.lines(), "file", where));
+        saved.setAside().ifPresent(id -> json.put("setAside", id));
+        printResult(json, where.isEmpty() ? result.message() : StandbyRejoin.describe(shard(), saved, where));
     }
 
     private static ExitCode exitCode(RejoinException.Reason reason) {

@@ -256,7 +256,11 @@ final class ClusterJudge {
             findings.add(new ClusterFinding(code, "", shard, "shard " + shard + ": " + lapse.text(), actions));
         }
         if (serving.get(name) == node) {
-            node.findings().stream().map(ClusterFinding::from).forEach(findings::add);
+            node.findings().stream()
+                    .filter(finding -> !finding.code().equals(Code.REJOIN_UNFINISHED.toString())
+                            || !runsOperationOn(node, finding.shard()))
+                    .map(ClusterFinding::from)
+                    .forEach(findings::add);
         }
     }
 
