@@ -6,6 +6,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPlan;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.failover.procedure.Memo;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -115,8 +116,12 @@ public final class FailoverAdmin {
      * @throws AdminException {@code REFUSED} while the cluster is in maintenance
      */
     public RebalanceReport rebalance(boolean dryRun, Consumer<String> progress) {
-        RebalanceRun run = new RebalanceRun(calls, request -> read(FailoverModule.REBALANCE, request), progress);
-        return dryRun ? run.preview() : run.run();
+        RebalanceRun run = new RebalanceRun(calls, this, Memo.inMemory(), progress);
+        return dryRun ? run.preview() : run.runHere(progress);
+    }
+
+    FailoverJson.Rebalancing ask(FailoverJson.Rebalance request) {
+        return read(FailoverModule.REBALANCE, request);
     }
 
     private <Q, R> R read(AdminOperation<Q, R> operation, Q arguments) {

@@ -4,49 +4,52 @@ import io.quorate.failover.execute.FailoverJson.BegunMove;
 import io.quorate.failover.execute.FailoverJson.Rebalance;
 import io.quorate.failover.execute.FailoverJson.Rebalancing;
 import io.quorate.failover.plan.FailoverDecision.Outcome;
-import io.quorate.failover.plan.RebalanceForecast;
-import io.quorate.failover.plan.RebalanceOrder;
 import io.quorate.failover.plan.ReplicaMove;
+import io.quorate.failover.procedure.Memo;
+import io.quorate.failover.procedure.NextStep;
+import io.quorate.failover.procedure.Procedure;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
-/** Asks the planner for one move after another, and follows them. Blocking; an instance serves one call. */
-final class RebalanceRun {
-
+/** Asks the planner for one move after another, and follows them. Blocking; one thread owns it. API: internal. */
+public final class RebalanceRun implements Procedure<RebalanceReport> {
     private static final Duration POLL = Duration.ofMillis(250);
-
     /** Health reports take this long to show a node or a shard that has just started. */
     private static final Duration SETTLING = Duration.ofSeconds(15);
 
     private static final int PROGRESS_STEP_MIB = 64;
 
     private final ClusterCalls calls;
-    private final Function<Rebalance, Rebalancing> planner;
+    private final FailoverAdmin planner;
+    private final Memo memo;
     private final Consumer<String> progress;
-    private final List<ReplicaMove> moved = new ArrayList<>();
-    private final List<String> problems = new ArrayList<>();
 
-    /** No replica goes where it has left or failed to go, so a run ends even while sizes change. */
-    private final List<RebalanceOrder.Place> barred = new ArrayList<>();
+    private RebalanceState state;
+    /** The planner's last answer, until it has been judged. */
+    private Optional<Rebalancing> answer = Optional.empty();
 
-    private Optional<Long> seenId = Optional.empty();
     private long announcedId;
     private long reached;
     private long reportedMib;
     private long deadline;
     private long settledAt;
 
-    RebalanceRun(ClusterCalls calls, Function<Rebalance, Rebalancing> planner, Consumer<String> progress) {
+    public RebalanceRun(ClusterAdmin admin, Memo memo, Consumer<String> progress) {
+        this(NodeModules.calls(admin), FailoverAdmin.of(admin), memo, progress);
+    }
+
+    RebalanceRun(ClusterCalls calls, FailoverAdmin planner, Memo memo, Consumer<String> progress) {
         this.calls = calls;
         this.planner = planner;
+        this.memo = memo;
         this.progress = progress;
+        this.state = memo.read(RebalanceState.class).orElse(RebalanceState.NEW);
         progressed();
     }
 
@@ -59,57 +62,65 @@ final class RebalanceRun {
         Rebalancing now = Attempts.settled(
                 settledAt,
                 "the rebalance",
-                () -> planner.apply(new Rebalance(true, seenId, barred)),
-                answer -> answer.forecast().obstacles().isEmpty()
-                        || !answer.begun().isEmpty());
+                () -> planner.ask(new Rebalance(true, state.seenId(), state.barred())),
+                it -> it.forecast().obstacles().isEmpty() || !it.begun().isEmpty());
         return new RebalanceReport(now.forecast().moves(), now.forecast().obstacles());
     }
 
-    RebalanceReport run() {
-        while (true) {
-            Rebalancing now = planner.apply(new Rebalance(false, seenId, barred));
-            RebalanceForecast left = now.forecast();
-            seenId = seenId.or(() -> Optional.of(now.lastId()));
-            now.begun().forEach(move -> follow(move, left.moves().size()));
-            boolean idle = now.begun().isEmpty() && left.moves().isEmpty();
-            if (idle && left.obstacles().isEmpty()
-                    || ClusterCalls.remaining(idle ? settledAt : deadline).isZero()) {
-                problems.addAll(left.obstacles());
-                if (!idle) {
-                    problems.addAll(now.holds());
-                    problems.add(
-                            "no progress within the timeout; the cluster finishes or withdraws a move that has begun");
-                }
-                return new RebalanceReport(moved, problems);
-            }
-            Attempts.rest(POLL, "the rebalance");
+    @Override
+    public NextStep<RebalanceReport> next(long nowNanos) {
+        if (answer.isEmpty()) {
+            return new NextStep.Act<>("", () -> poll(false));
         }
+        Optional<RebalanceReport> report =
+                state.report(answer.get(), nowNanos - settledAt >= 0, nowNanos - deadline >= 0);
+        answer = Optional.empty();
+        return report.isPresent() ? new NextStep.Done<>(report.get()) : new NextStep.Wait<>("", POLL.toNanos());
     }
 
-    private void follow(BegunMove begun, int later) {
+    /** Orders no further move, and waits for the one that the planner is making. */
+    @Override
+    public NextStep<RebalanceReport> nextOfAbort(long nowNanos) {
+        if (answer.isEmpty()) {
+            return new NextStep.Act<>("", () -> poll(true));
+        }
+        boolean moving = answer.get().begun().stream().anyMatch(move -> move.outcome() == Outcome.RUNNING);
+        answer = Optional.empty();
+        if (moving && nowNanos - deadline < 0) {
+            return new NextStep.Wait<>("", POLL.toNanos());
+        }
+        return new NextStep.Undone<>("no further move begins, and those that have finished stay"
+                + (moving ? "; " + RebalanceState.LEFT_TO_PLANNER : ""));
+    }
+
+    private void poll(boolean onlyLook) {
+        Rebalancing now = planner.ask(new Rebalance(onlyLook, state.seenId(), state.barred()));
+        RebalanceState next = state.from(now.lastId());
+        for (BegunMove move : now.begun()) {
+            follow(move, next.barred().size() + 1, now.forecast().moves().size());
+            next = next.after(move);
+        }
+        if (!next.equals(state)) {
+            memo.write(next);
+            state = next;
+        }
+        answer = Optional.of(now);
+    }
+
+    private void follow(BegunMove begun, int number, int later) {
         ReplicaMove move = begun.move();
         if (begun.id() > announcedId) {
             announcedId = begun.id();
             reached = 0;
             reportedMib = 0;
             progressed();
-            int number = barred.size() + 1;
             progress.accept("[" + number + "/" + (number + later) + "] moving shard " + move.shard() + " from "
                     + move.from() + " to " + move.to());
         }
         if (begun.outcome() == Outcome.RUNNING) {
-            seenId = Optional.of(begun.id() - 1);
             calls.replicaOn(move.shard(), begun.target()).ifPresent(this::followCopy);
-            return;
-        }
-        seenId = Optional.of(begun.id());
-        progressed();
-        boolean done = begun.outcome() == Outcome.DONE;
-        barred.add(new RebalanceOrder.Place(move.shard(), done ? move.from() : move.to()));
-        if (done) {
-            moved.add(move);
         } else {
-            problems.add("shard " + move.shard() + " did not move to " + move.to() + ": " + begun.detail());
+            progressed();
         }
     }
 

@@ -76,6 +76,10 @@ class HttpAccessTest {
             operator POST /api/v1/operations/{operation}/abort
             operator GET /api/v1/shards/{shard}/rejoin
             operator POST /api/v1/shards/{shard}/rejoin
+            operator POST /api/v1/nodes/{node}/replace
+            operator POST /api/v1/nodes/{node}/drain
+            operator POST /api/v1/repair
+            operator POST /api/v1/rebalance
             operator POST /api/v1/shards/{shard}/split
             operator POST /api/v1/shards/{shard}/switchover
             reader GET /api/v1/backups/schedule

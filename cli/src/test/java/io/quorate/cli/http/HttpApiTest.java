@@ -410,6 +410,11 @@ class HttpApiTest {
     }
 
     @Test
+    void theClusterRunsARepairAndChecksTheChangesOfNodes() {
+        NodeOperationChecks.run(api, ADDRESSES.get(1));
+    }
+
+    @Test
     void theClusterRunsASplitAndASwitchoverCanBeAborted(@TempDir Path directory) throws IOException {
         api.post("shards", "{'name':'whole','nodes':['n1']}").expect(201);
         api.post("shards/whole/split", "{}").expect(400, "NOT_CONFIRMED");

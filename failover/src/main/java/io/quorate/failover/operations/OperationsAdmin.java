@@ -130,6 +130,36 @@ public final class OperationsAdmin {
         }
     }
 
+    /**
+     * Starts to give a new node the place of an old one, or returns the same replacement that is running. Like the three methods below, it
+     * ends as done even if some shards could not move; its report, an {@code EvacuationReport}, says which.
+     *
+     * @throws AdminException {@code OPERATION_RUNNING} if the node is being drained, or replaced by another; {@code FEATURE_LEVEL} below
+     *     level 10; what {@code NodeEvacuation.replaceWith} refuses
+     */
+    public OperationStatus startReplace(ReplaceOptions options) {
+        return start(ReplaceOptions.KIND, options);
+    }
+
+    /** Starts to move all replicas and chunks off a node. Its report is an {@code EvacuationReport}. */
+    public OperationStatus startDrain(DrainOptions options) {
+        return start(DrainOptions.KIND, options);
+    }
+
+    /** Starts to refill what is damaged or missing. No other operation excludes it. Its report is a {@link RepairReport}. */
+    public OperationStatus startRepair(RepairOptions options) {
+        return start(RepairOptions.KIND, options);
+    }
+
+    /**
+     * Starts to spread the voters over the nodes. Its report is a {@code RebalanceReport}.
+     *
+     * @throws AdminException {@code REFUSED} while the cluster is in maintenance
+     */
+    public OperationStatus startRebalance(RebalanceOptions options) {
+        return start(RebalanceOptions.KIND, options);
+    }
+
     private OperationStatus start(String kind, Record options) {
         OperationStatus status =
                 client.awaitStart(client.submit(Submission.of(kind, options, false, calls.timeout(), true)));

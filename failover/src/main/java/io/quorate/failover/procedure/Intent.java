@@ -33,6 +33,8 @@ public record Intent(
 
     private record Header(int version) {}
 
+    private record Held(List<String> locks) {}
+
     public Intent {
         locks = List.copyOf(locks);
     }
@@ -73,6 +75,13 @@ public record Intent(
 
     public String id() {
         return request.id();
+    }
+
+    /** Returns whether it has this lock, from its submission or for as long as the field {@code locks} of its memo lists it. */
+    boolean holds(String lock) {
+        return locks.contains(lock)
+                || memo.filter(json -> AdminJson.read(json, Held.class).locks().contains(lock))
+                        .isPresent();
     }
 
     public boolean isAborting() {

@@ -43,7 +43,7 @@ public final class IntentRules {
         }
         for (Intent other : running) {
             for (String lock : kind.locks(wanted)) {
-                if (other.locks().contains(lock)) {
+                if (other.holds(lock)) {
                     throw conflict(other, "is working on " + lock);
                 }
             }

@@ -2,7 +2,7 @@ package io.quorate.failover.procedure;
 
 import java.util.Optional;
 
-/** One record that a procedure keeps in its intent, for decisions that it cannot infer from the cluster again. One thread owns it. */
+/** One record that a procedure keeps in its intent, for decisions that it cannot infer from the cluster again. If it has a list named {@code locks}, the operation holds those as well. One thread owns it. */
 public interface Memo {
     /** Returns what this operation has written last, under any runner. */
     <T extends Record> Optional<T> read(Class<T> type);

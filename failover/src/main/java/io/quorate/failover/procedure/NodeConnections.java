@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The connections of one procedure. They carry the node's certificate. One thread owns them. */
 final class NodeConnections implements ProcedureKind.Connections, AutoCloseable {
@@ -20,6 +21,7 @@ final class NodeConnections implements ProcedureKind.Connections, AutoCloseable 
     private final List<ClusterAdmin> opened = new ArrayList<>();
     private Optional<ClusterAdmin> own = Optional.empty();
     private Memo memo = Memo.inMemory();
+    private Function<String, Optional<String>> holders = lock -> Optional.empty();
 
     NodeConnections(ModuleContext node, Duration timeout, Consumer<ClusterCalls> setup, Consumer<String> progress) {
         this.node = node;
@@ -53,7 +55,13 @@ final class NodeConnections implements ProcedureKind.Connections, AutoCloseable 
         progress.accept(line);
     }
 
-    NodeConnections keeping(Memo stored) {
+    @Override
+    public Optional<String> holderOf(String lock) {
+        return holders.apply(lock);
+    }
+
+    NodeConnections keeping(Memo stored, Function<String, Optional<String>> lockHolders) {
+        holders = lockHolders;
         memo = stored;
         return this;
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 /**
  * A long operation that the cluster runs, or has run. API: stable.
  *
- * @param kind {@code split} or {@code switchover}; later releases add kinds
+ * @param kind the {@code KIND} of its options, such as {@code split} or {@code drain}; later releases add kinds
  * @param subject what it works on, such as the name of a shard
  * @param node the node that ran it last
  * @param progress the newest lines of progress, oldest first

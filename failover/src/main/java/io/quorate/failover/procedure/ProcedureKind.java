@@ -30,6 +30,11 @@ public interface ProcedureKind<A extends Record> {
             return Optional.empty();
         }
 
+        /** Returns the id of a running operation that holds a lock. */
+        default Optional<String> holderOf(String lock) {
+            return Optional.empty();
+        }
+
         /** Returns the record in the operation's intent. Before an intent is stored, it is empty and kept in memory. */
         default Memo memo() {
             return Memo.inMemory();

@@ -198,7 +198,7 @@ public final class ProcedureModule implements NodeModule {
         return new ClusterFinding(
                 ClusterFinding.Code.OPERATION_RUNNING,
                 "",
-                status.subject(),
+                status.subject().contains(" ") ? "" : status.subject(), // No shard's name has a space.
                 message,
                 List.of(NextAction.WAIT, NextAction.INSPECT, NextAction.run("operations", "abort", status.id())));
     }

@@ -121,7 +121,14 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
         return saved;
     }
 
-    private Intent withoutInterrupt(Supplier<Intent> call) {
+    private Optional<String> holderOf(String lock) {
+        return withoutInterrupt(intents::runningHere).stream()
+                .filter(other -> !other.id().equals(id) && other.holds(lock))
+                .map(Intent::id)
+                .findFirst();
+    }
+
+    private <T> T withoutInterrupt(Supplier<T> call) {
         synchronized (this) {
             inStore = true;
             Thread.interrupted();
@@ -173,7 +180,8 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
             }
         };
         Duration timeout = delayed ? LATER_TIMEOUT : Duration.ofMillis(request.timeoutMillis());
-        connections = Optional.of(new NodeConnections(node, timeout, setup, progress).keeping(runner.memoOf(intent)));
+        connections = Optional.of(
+                new NodeConnections(node, timeout, setup, progress).keeping(runner.memoOf(intent), this::holderOf));
         return open(kind.get(), request, connections.get());
     }
 

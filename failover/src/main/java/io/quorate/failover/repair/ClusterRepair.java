@@ -119,7 +119,7 @@ public final class ClusterRepair {
                                 .isPresent()
                         && scrub) {
                     progress.accept("checking the files of node " + node.node());
-                    follow(node.address(), RepairOps.SCRUB, shard);
+                    follow(node.address(), RepairOps.SCRUB, new RepairOps.Job(UUID.randomUUID(), shard));
                 }
             } catch (AdminException e) {
                 Attempts.rethrowIfDenied(e);
@@ -274,6 +274,11 @@ public final class ClusterRepair {
 
     /** Carries a task out, unless it has an obstacle. */
     public Result run(Task task) {
+        return run(task, UUID.randomUUID());
+    }
+
+    /** The same with the id of the job on the task's node. A call that repeats the id follows that job. */
+    public Result run(Task task, UUID job) {
         if (task.obstacle().isPresent()) {
             return new Result(task, false, task.obstacle().get());
         }
@@ -287,7 +292,8 @@ public final class ClusterRepair {
                 return new Result(task, true, "removed, as an earlier command had begun to");
             }
             if (task.kind() != Kind.WIPED) {
-                return new Result(task, true, follow(task.address(), RepairOps.REFILL, task.shard()));
+                return new Result(
+                        task, true, follow(task.address(), RepairOps.REFILL, new RepairOps.Job(job, task.shard())));
             }
             EvacuationReport report = NodeEvacuation.of(admin, task.node()).replaceWith(task.address());
             return new Result(
@@ -367,8 +373,7 @@ public final class ClusterRepair {
 
     /** The node holds each call for a moment, and ends the job if it makes no progress. */
     private String follow(
-            String address, AdminOperation<RepairOps.Job, RepairOps.Progress> operation, Optional<ShardId> shard) {
-        RepairOps.Job job = new RepairOps.Job(UUID.randomUUID(), shard);
+            String address, AdminOperation<RepairOps.Job, RepairOps.Progress> operation, RepairOps.Job job) {
         while (true) {
             RepairOps.Progress now = calls.eventually(
                     calls.deadline(), "the node at " + address, () -> calls.call(address, operation, job));

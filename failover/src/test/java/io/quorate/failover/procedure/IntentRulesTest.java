@@ -5,20 +5,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.operations.DrainOptions;
+import io.quorate.failover.operations.RepairOptions;
+import io.quorate.failover.operations.ReplaceOptions;
 import io.quorate.failover.operations.SplitOptions;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
+import io.quorate.failover.procedure.kinds.DrainKind;
+import io.quorate.failover.procedure.kinds.RepairKind;
+import io.quorate.failover.procedure.kinds.ReplaceKind;
 import io.quorate.failover.procedure.kinds.SplitKind;
 import io.quorate.failover.procedure.kinds.SwitchoverKind;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -59,6 +67,28 @@ class IntentRulesTest {
         assertThat(split(List.of(running(SplitOptions.of(S)).failed(FAILURE, 1), first), SplitOptions.of(S), true))
                 .contains(first);
         assertThat(split(List.of(first), SplitOptions.of(new ShardId("other")), false))
+                .isEmpty();
+    }
+
+    @Test
+    void aDrainExcludesOthersOnlyFromItsNodeAndFromTheShardThatItIsMoving() {
+        NodeId node = new NodeId("n1");
+        DrainKind kind = new DrainKind();
+        DrainOptions options = new DrainOptions(node);
+        Intent drain = Intent.of(1, request("drain", options, false), kind.subject(options), kind.locks(options), 0);
+        List<Intent> moving = List.of(drain.remembering(AdminJson.write(Map.of("locks", List.of("shard s")))));
+        Submission replace = request("replace", new ReplaceOptions(node, "127.0.0.1:7004"), false);
+
+        assertThat(split(List.of(drain), AT_M, false)).isEmpty();
+        assertThatThrownBy(() -> split(moving, AT_M, false)).hasMessageContainingAll(drain.id(), "shard s");
+        assertThatThrownBy(() -> IntentRules.match(moving, replace, new ReplaceKind()))
+                .hasMessageContaining("node n1");
+        assertThat(IntentRules.match(List.of(running(AT_M)), replace, new ReplaceKind()))
+                .isEmpty();
+        assertThat(IntentRules.match(
+                        List.of(moving.get(0), running(AT_M)),
+                        request("repair", RepairOptions.ALL, false),
+                        new RepairKind()))
                 .isEmpty();
     }
 

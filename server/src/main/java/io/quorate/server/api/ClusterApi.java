@@ -80,6 +80,10 @@ public final class ClusterApi implements NodeModule {
                 admin("DELETE", "backups/schedule", ScheduleOps.REMOVE, BackupApi::removeSchedule),
                 admin("GET", "shards/{shard}/rejoin", OperationOps.SUBMIT, OperationApi::previewRejoin),
                 admin("POST", "shards/{shard}/rejoin", OperationOps.SUBMIT, OperationApi::rejoin),
+                admin("POST", "nodes/{node}/replace", OperationOps.SUBMIT, OperationApi::replace),
+                admin("POST", "nodes/{node}/drain", OperationOps.SUBMIT, OperationApi::drain),
+                admin("POST", "repair", OperationOps.SUBMIT, OperationApi::repair),
+                admin("POST", "rebalance", OperationOps.SUBMIT, OperationApi::rebalance),
                 admin("POST", "shards/{shard}/split", OperationOps.SUBMIT, OperationApi::split),
                 admin("POST", "shards/{shard}/switchover", OperationOps.SUBMIT, OperationApi::switchover));
     }

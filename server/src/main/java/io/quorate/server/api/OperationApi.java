@@ -1,6 +1,10 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.operations.DrainOptions;
 import io.quorate.failover.operations.OperationsAdmin;
+import io.quorate.failover.operations.RebalanceOptions;
+import io.quorate.failover.operations.RepairOptions;
+import io.quorate.failover.operations.ReplaceOptions;
 import io.quorate.failover.operations.SplitOptions;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.procedure.OperationStatus;
@@ -9,6 +13,7 @@ import io.quorate.failover.rejoin.RejoinPreview;
 import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +57,17 @@ final class OperationApi {
     record NewRejoin(String version, boolean dropFiles, boolean confirm) {}
 
     record RejoinView(String shard, long fork, long lastLsn, boolean exact, List<String> files, String version) {}
+
+    record NewReplacement(String address, boolean confirm) {}
+
+    record NewRepair(String shard, String node, boolean scrub) {
+        RepairOptions options() {
+            return new RepairOptions(
+                    Optional.ofNullable(shard).map(ShardId::new),
+                    Optional.ofNullable(node).map(NodeId::new),
+                    scrub);
+        }
+    }
 
     private OperationApi() {}
 
@@ -114,6 +130,29 @@ final class OperationApi {
         RejoinOptions options =
                 new RejoinOptions(shard, Optional.empty(), request.dropFiles(), Optional.ofNullable(request.version()));
         return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startRejoin(options, note -> {})));
+
+    static HttpReply replace(ClusterGateway cluster, HttpCall call) {
+        NewReplacement request = ApiJson.read(call, NewReplacement.class);
+        NodeId node = ApiInput.node(call);
+        ReplaceOptions options =
+                ApiInput.required("address", request.address(), address -> new ReplaceOptions(node, address));
+        ApiInput.requireConfirmed(request.confirm(), "node " + node + " will be removed from the cluster permanently");
+        return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startReplace(options)));
+    }
+
+    static HttpReply drain(ClusterGateway cluster, HttpCall call) {
+        DrainOptions options = new DrainOptions(ApiInput.node(call));
+        return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startDrain(options)));
+    }
+
+    static HttpReply repair(ClusterGateway cluster, HttpCall call) {
+        RepairOptions options = HttpProblem.validated(ApiJson.read(call, NewRepair.class)::options);
+        return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startRepair(options)));
+    }
+
+    static HttpReply rebalance(ClusterGateway cluster, HttpCall call) {
+        return accepted(
+                cluster.change(call, admin -> OperationsAdmin.of(admin).startRebalance(new RebalanceOptions())));
     }
 
     static HttpReply accepted(OperationStatus operation) {

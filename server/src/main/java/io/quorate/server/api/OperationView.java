@@ -4,6 +4,7 @@ import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.topology.ShardId;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /** A long operation as the API shows it. A null field is left out. */
 record OperationView(
@@ -19,13 +20,15 @@ record OperationView(
         OperationStatus.Failure problem,
         OperationStatus.Failure abortRefusal,
         ResultView result) {
-    record ResultView(String message, List<String> shards, Long pauseMillis, List<String> notes) {
+    record ResultView(
+            String message, List<String> shards, Long pauseMillis, List<String> notes, Map<String, Object> report) {
         static ResultView of(OperationStatus.Result result) {
             return new ResultView(
                     result.message(),
                     result.shards().stream().map(ShardId::value).toList(),
                     result.pauseMillis().orElse(null),
-                    result.notes());
+                    result.notes(),
+                    result.report().isEmpty() ? null : result.report());
         }
     }
 

@@ -4,21 +4,26 @@ import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnCluster;
-import io.quorate.failover.FailoverAdmin;
+import io.quorate.failover.operations.DrainOptions;
+import io.quorate.failover.operations.ReplaceOptions;
 import io.quorate.failover.plan.FailoverPolicy;
+import io.quorate.failover.procedure.kinds.EvacuationProcedure;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.NodeEvacuation;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,6 +34,9 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
 
     @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
     private boolean dryRun;
+
+    @Mixin
+    private Following following;
 
     private record Result(
             NodeId node,
@@ -42,15 +50,31 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
 
     abstract EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation);
 
+    /** Returns the operation that does the same in the cluster. */
+    abstract Following.Request request(NodeId old);
+
     /** Describes a node that is still part of the cluster after a complete run. */
     abstract String outcome();
 
     @Override
     public Integer call() {
-        EvacuationReport report = withAdmin(admin -> {
-            NodeEvacuation evacuation = NodeEvacuation.of(admin, node);
-            return run(admin, dryRun ? evacuation.dryRun() : evacuation);
-        });
+        following.checkDryRun(dryRun);
+        return withAdmin(this::evacuate).map(this::print).orElse(ExitCode.OK.status());
+    }
+
+    private Optional<EvacuationReport> evacuate(ClusterAdmin admin) {
+        NodeEvacuation evacuation = NodeEvacuation.of(admin, node);
+        return dryRun
+                ? Optional.of(run(admin, evacuation.dryRun()))
+                : following.run(
+                        admin,
+                        output(),
+                        request(node),
+                        result -> result.reportAs(EvacuationReport.class),
+                        () -> run(admin, evacuation));
+    }
+
+    private int print(EvacuationReport report) {
         printResult(json(report), text(report));
         return (report.isComplete() ? ExitCode.OK : ExitCode.PARTLY).status();
     }
@@ -109,6 +133,11 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
         }
 
         @Override
+        Following.Request request(NodeId old) {
+            return Following.Request.of(ReplaceOptions.KIND, new ReplaceOptions(old, address), Map.of("node", old));
+        }
+
+        @Override
         String outcome() {
             return "at " + address + " is a member of all its shards";
         }
@@ -129,19 +158,13 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
     static final class Drain extends EvacuationCommand {
         @Override
         EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation) {
-            FailoverPolicy policy = policy(admin);
+            FailoverPolicy policy = EvacuationProcedure.policy(admin);
             return evacuation.drain(policy.spares(), policy.maintenance());
         }
 
-        static FailoverPolicy policy(ClusterAdmin admin) {
-            try {
-                return FailoverAdmin.of(admin).policy();
-            } catch (AdminException e) {
-                if (!e.error().equals("UNSUPPORTED")) {
-                    throw e;
-                }
-                return FailoverPolicy.DEFAULT; // The cluster runs without failover.
-            }
+        @Override
+        Following.Request request(NodeId old) {
+            return Following.Request.of(DrainOptions.KIND, new DrainOptions(old), Map.of("node", old));
         }
 
         @Override

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "operations",
         description = {
-            "Shows and aborts the splits and switchovers that the cluster runs.",
+            "Shows and aborts the long operations that the cluster runs.",
             "",
             "The metadata leader runs them, and its successor continues them. The cluster remembers the last 50 that have ended."
         },

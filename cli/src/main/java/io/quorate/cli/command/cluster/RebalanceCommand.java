@@ -3,14 +3,21 @@ package io.quorate.cli.command.cluster;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
+import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.RebalanceReport;
+import io.quorate.failover.operations.RebalanceOptions;
 import io.quorate.failover.plan.ReplicaMove;
+import io.quorate.statemachine.node.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Evens out the nodes' replicas. */
@@ -30,11 +37,26 @@ final class RebalanceCommand extends OnCluster implements Callable<Integer> {
     @Option(names = "--dry-run", description = "Show what would move, and change nothing.")
     private boolean dryRun;
 
+    @Mixin
+    private Following following;
+
     private record Result(boolean dryRun, boolean complete, List<ReplicaMove> moves, List<String> problems) {}
 
     @Override
     public Integer call() {
-        RebalanceReport report = withAdmin(admin -> FailoverAdmin.of(admin).rebalance(dryRun, output()::progress));
+        following.checkDryRun(dryRun);
+        return withAdmin(this::run).map(this::print).orElse(ExitCode.OK.status());
+    }
+
+    private Optional<RebalanceReport> run(ClusterAdmin admin) {
+        Supplier<RebalanceReport> here = () -> FailoverAdmin.of(admin).rebalance(dryRun, output()::progress);
+        Following.Request request = Following.Request.of(RebalanceOptions.KIND, new RebalanceOptions(), Map.of());
+        return dryRun
+                ? Optional.of(here.get())
+                : following.run(admin, output(), request, result -> result.reportAs(RebalanceReport.class), here);
+    }
+
+    private int print(RebalanceReport report) {
         List<String> problems = report.problems().stream().map(Failures::plain).toList();
         List<String> lines = new ArrayList<>();
         for (ReplicaMove move : report.moves()) {

@@ -1,19 +1,25 @@
 package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnCluster;
-import io.quorate.failover.plan.FailoverPolicy;
-import io.quorate.failover.repair.ClusterRepair;
+import io.quorate.failover.operations.RepairOptions;
+import io.quorate.failover.operations.RepairReport;
+import io.quorate.failover.procedure.Memo;
+import io.quorate.failover.procedure.kinds.RepairProcedure;
+import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Supplier;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -25,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "",
             "Each replica leaves its shard and joins it as a new member, while the shard serves. The damaged files are deleted only if"
                     + " the shard proves to have all their writes. Otherwise, and for a closed gossip replica, they stay set aside for"
-                    + " 'quorate salvage'. If the command or a node is killed, repeat it.",
+                    + " 'quorate salvage'.",
             "",
             "Exits with 7 if something could not be checked or repaired."
         },
@@ -45,74 +51,54 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
     @Option(names = "--dry-run", description = "Only show what needs a repair.")
     private boolean dryRun;
 
+    @Mixin
+    private Following following;
+
     private record Repair(
-            ClusterRepair.Kind kind,
-            NodeId node,
-            Optional<ShardId> shard,
-            String reason,
-            boolean repaired,
-            String detail) {}
+            String kind, NodeId node, Optional<ShardId> shard, String reason, boolean repaired, String detail) {}
 
     private record Json(boolean dryRun, boolean complete, List<Repair> repairs, List<String> problems) {}
 
     @Override
     public Integer call() {
-        return withAdmin(this::repair);
+        following.checkDryRun(dryRun);
+        return withAdmin(this::repair).map(this::print).orElse(ExitCode.OK.status());
     }
 
-    private int repair(ClusterAdmin admin) {
-        if (shard != null) {
-            admin.find(shard);
+    private Optional<RepairReport> repair(ClusterAdmin admin) {
+        RepairOptions options = new RepairOptions(Optional.ofNullable(shard), Optional.ofNullable(node), scrub);
+        Supplier<RepairReport> here =
+                () -> new RepairProcedure(admin, options, dryRun, Memo.inMemory(), output()::progress)
+                        .runHere(output()::progress);
+        if (dryRun) {
+            return Optional.of(here.get());
         }
-        if (node != null
-                && admin.typed().nodes().stream()
-                        .noneMatch(known -> known.peer().node().equals(node))) {
-            throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node);
+        try {
+            return following.run(
+                    admin,
+                    output(),
+                    Following.Request.of(RepairOptions.KIND, options, Map.of()),
+                    result -> result.reportAs(RepairReport.class),
+                    here);
+        } catch (AdminException e) {
+            // The steps make their own access checks, and a repair that finds nothing to do needs no operator.
+            if (following.detaches() || admin.mayHaveChanged() || !e.error().equals(PermissionDeniedException.ERROR)) {
+                throw e;
+            }
+            return Optional.of(here.get());
         }
-        ClusterRepair repair = new ClusterRepair(admin, output()::progress, targets(admin));
-        List<String> problems = repair.check(this::isChosen, Optional.ofNullable(shard), scrub);
-        List<ClusterRepair.Result> results = new ArrayList<>();
-        boolean complete = problems.isEmpty();
-        for (ClusterRepair.Task task : repair.plan(found -> isChosen(found.node())
-                && (shard == null || found.shard().orElse(shard).equals(shard)))) {
-            boolean excluded = shard != null && task.shard().isEmpty();
-            Optional<String> obstacle =
-                    excluded ? Optional.of("it was wiped; run 'quorate repair' without a shard") : task.obstacle();
-            ClusterRepair.Result result = dryRun || excluded
-                    ? new ClusterRepair.Result(
-                            task, false, obstacle.orElse("would be repaired, because " + task.reason()))
-                    : repair.run(task);
-            complete &= dryRun ? obstacle.isEmpty() : result.repaired();
-            results.add(result);
-        }
-        for (ClusterRepair.Result result : repair.chunks(this::isChosen, Optional.ofNullable(shard), scrub, dryRun)) {
-            complete &= result.task().obstacle().isEmpty();
-            results.add(result);
-        }
-        return print(results, problems, complete);
     }
 
-    private int print(List<ClusterRepair.Result> results, List<String> problems, boolean complete) {
+    private int print(RepairReport report) {
         List<Repair> repairs = new ArrayList<>();
-        List<String> lines = new ArrayList<>(problems);
-        for (ClusterRepair.Result result : results) {
-            ClusterRepair.Task task = result.task();
-            repairs.add(new Repair(
-                    task.kind(), task.node(), task.shard(), task.reason(), result.repaired(), result.detail()));
-            lines.add(task.subject() + ": " + (dryRun || result.repaired() ? "" : "not repaired: ") + result.detail());
+        List<String> lines = new ArrayList<>(report.problems());
+        for (RepairReport.Repair it : report.repairs()) {
+            repairs.add(new Repair(it.kind(), it.node(), it.shard(), it.reason(), it.repaired(), it.detail()));
+            lines.add(it.subject() + ": " + (dryRun || it.repaired() ? "" : "not repaired: ") + it.detail());
         }
         printResult(
-                new Json(dryRun, complete, repairs, problems),
+                new Json(dryRun, report.complete(), repairs, report.problems()),
                 lines.isEmpty() ? "nothing needs a repair" : String.join(System.lineSeparator(), lines));
-        return (complete ? ExitCode.OK : ExitCode.PARTLY).status();
-    }
-
-    private static ClusterRepair.Targets targets(ClusterAdmin admin) {
-        FailoverPolicy policy = EvacuationCommand.Drain.policy(admin);
-        return new ClusterRepair.Targets(Set.of(), policy.spares(), policy.maintenance());
-    }
-
-    private boolean isChosen(NodeId other) {
-        return node == null || node.equals(other);
+        return (report.complete() ? ExitCode.OK : ExitCode.PARTLY).status();
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
 import io.quorate.failover.procedure.Submission;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -73,6 +74,9 @@ public final class Following {
             }
             return Optional.of(inThisProcess.get());
         }
+        if (!detach) {
+            learnAddresses(calls);
+        }
         OperationStatus last = follow(client, output, submitted, abort);
         if (detach && !last.hasEnded() && (!abort || last.state() == State.ABORTING)) {
             Map<String, Object> json = new LinkedHashMap<>(request.subject());
@@ -81,6 +85,17 @@ public final class Following {
             return Optional.empty();
         }
         return Optional.of(ended.apply(OperationClient.require(last, abort ? State.ABORTED : State.DONE)));
+    }
+
+    /** The nodes in {@code --server} may stop during the operation, or be removed by it. */
+    private static void learnAddresses(ClusterCalls calls) {
+        try {
+            calls.addContacts(calls.nodes(System.nanoTime() + ClusterCalls.STEP.toNanos()).stream()
+                    .map(NodeRecord::address)
+                    .toList());
+        } catch (AdminException unavailable) {
+            return; // Following the operation reports this if it lasts.
+        }
     }
 
     private OperationStatus follow(OperationClient client, Output output, OperationStatus submitted, boolean abort) {

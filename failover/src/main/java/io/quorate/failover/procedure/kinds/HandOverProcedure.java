@@ -25,34 +25,18 @@ final class HandOverProcedure implements Procedure<Result> {
 
     @Override
     public NextStep<Result> next(long nowNanos) {
-        return convert(steps.next(nowNanos));
+        return Reported.convert(steps.next(nowNanos), result);
     }
 
     @Override
     public NextStep<Result> nextOfAbort(long nowNanos) {
         if (checked) {
-            return convert(steps.nextOfAbort(nowNanos));
+            return Reported.convert(steps.nextOfAbort(nowNanos), result);
         }
         if (complete.getAsBoolean()) {
             throw new AdminException("REFUSED", "the writes have been handed over, and that cannot be undone");
         }
         checked = true;
         return new NextStep.Wait<>("", 0);
-    }
-
-    private NextStep<Result> convert(NextStep<HandOverReport> step) {
-        if (step instanceof NextStep.Act<HandOverReport> act) {
-            return new NextStep.Act<>(act.progress(), act.change());
-        }
-        if (step instanceof NextStep.Wait<HandOverReport> wait) {
-            return new NextStep.Wait<>(wait.progress(), wait.nanos());
-        }
-        if (step instanceof NextStep.Done<HandOverReport> done) {
-            return new NextStep.Done<>(result.apply(done.result()));
-        }
-        if (step instanceof NextStep.Undone<HandOverReport> undone) {
-            return new NextStep.Undone<>(undone.message());
-        }
-        throw new AssertionError("unhandled: " + step);
     }
 }

@@ -15,7 +15,7 @@ export function operationsSection({ operations = [] }) {
     [],
     sorted.length > 0
       ? foldedList("operations", sorted, operationItem)
-      : empty("The cluster has run no split or switchover."),
+      : empty("The cluster has run no long operation."),
   );
 }
 

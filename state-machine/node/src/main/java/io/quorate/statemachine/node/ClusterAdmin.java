@@ -474,10 +474,15 @@ public final class ClusterAdmin implements AutoCloseable {
      *     the shard; {@link ShardMembers#CHANGED} if another caller changes the members meanwhile
      */
     public ShardMembers replacePeer(ShardId shard, NodeId old, String address) {
-        MemberCondition asFound = new MemberCondition(members(shard), MemberCondition.Scope.GENERATION);
-        return new CompletedChanges(calls, progress)
-                .replacePeer(shard, old, address, () -> new PeerReplacement(calls, members, progress, asFound, old)
-                        .by(address));
+        return replaceAsFound(members(shard), old, address);
+    }
+
+    /** The same for members that were read earlier. A leader that cannot compare them is accepted. */
+    ShardMembers replaceAsFound(ShardMembers found, NodeId old, String address) {
+        MemberCondition asFound = new MemberCondition(found, MemberCondition.Scope.GENERATION);
+        return new CompletedChanges(calls, progress).replacePeer(found.shard(), old, address, () -> new PeerReplacement(
+                        calls, members, progress, asFound, old)
+                .by(address));
     }
 
     /**

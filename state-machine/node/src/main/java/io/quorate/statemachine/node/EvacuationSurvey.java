@@ -82,6 +82,37 @@ final class EvacuationSurvey {
         return nodes.containsKey(node);
     }
 
+    boolean isRegistered(PeerId peer) {
+        return peerOn(peer.node()).filter(known -> known.id().equals(peer)).isPresent();
+    }
+
+    Optional<Peer> peerOn(NodeId other) {
+        return Optional.ofNullable(nodes.get(other)).map(known -> known.as(Role.VOTER));
+    }
+
+    ChunkUse chunkUse() {
+        return nodes.get(node).chunks();
+    }
+
+    /** Returns a shard's members as the metadata listed them. */
+    ShardMembers recorded(ShardId id) {
+        return shards(ShardRecord.State.ACTIVE).stream()
+                .filter(shard -> shard.shard().equals(id))
+                .map(shard -> new ShardMembers(id, shard.generation(), Set.copyOf(shard.peers())))
+                .findFirst()
+                .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + id + "' in the cluster"));
+    }
+
+    /** Reads the metadata again, and returns whether the node is a member of a shard that was created since. */
+    boolean missesShard() {
+        List<ShardId> known =
+                shards.stream().map(record -> record.descriptor().shard()).toList();
+        return admin.calls().shards(admin.calls().deadline()).stream()
+                .map(ShardRecord::descriptor)
+                .anyMatch(shard -> !known.contains(shard.shard())
+                        && memberAmong(shard.peers()).isPresent());
+    }
+
     List<ShardDescriptor> shards(ShardRecord.State state) {
         return shards.stream()
                 .filter(record -> record.state() == state)
@@ -190,7 +221,7 @@ final class EvacuationSurvey {
                                 + "; add a node with 'quorate nodes add'"));
     }
 
-    private boolean answers(NodeId other) {
+    boolean answers(NodeId other) {
         return nodes.containsKey(other)
                 && statusByPeer.containsKey(nodes.get(other).peer());
     }

@@ -1,0 +1,14 @@
+package io.quorate.failover.operations;
+
+import io.quorate.topology.NodeId;
+import java.util.Objects;
+
+/** Which node to empty. Its replicas go to the spares of the failover policy first, and never to a node in maintenance. */
+public record DrainOptions(NodeId node) {
+    /** The {@code kind} of its operations. */
+    public static final String KIND = "drain";
+
+    public DrainOptions {
+        Objects.requireNonNull(node, "node");
+    }
+}

@@ -1,0 +1,57 @@
+package io.quorate.failover.procedure.kinds;
+
+import io.quorate.failover.procedure.NextStep;
+import io.quorate.failover.procedure.OperationStatus.Result;
+import io.quorate.failover.procedure.Procedure;
+import java.util.List;
+import java.util.function.Function;
+
+/** A procedure whose report becomes the result that the runner stores. It says when its checks have passed, for {@code --detach}. */
+final class Reported<R> implements Procedure<Result> {
+    private final Procedure<R> steps;
+    private final Function<R, Result> result;
+    private final String beginning;
+    private int calls;
+
+    /** @param steps makes its checks by the end of its first step */
+    Reported(Procedure<R> steps, String beginning, Function<R, Result> result) {
+        this.steps = steps;
+        this.beginning = beginning;
+        this.result = result;
+    }
+
+    @Override
+    public NextStep<Result> next(long nowNanos) {
+        calls = Math.min(calls + 1, 3);
+        return calls == 2 ? new NextStep.Wait<>(beginning, 0) : convert(steps.next(nowNanos), result);
+    }
+
+    @Override
+    public NextStep<Result> nextOfAbort(long nowNanos) {
+        return convert(steps.nextOfAbort(nowNanos), result);
+    }
+
+    static <R> NextStep<Result> convert(NextStep<R> step, Function<R, Result> result) {
+        if (step instanceof NextStep.Act<R> act) {
+            return new NextStep.Act<>(act.progress(), act.change());
+        }
+        if (step instanceof NextStep.Wait<R> wait) {
+            return new NextStep.Wait<>(wait.progress(), wait.nanos());
+        }
+        if (step instanceof NextStep.Done<R> done) {
+            return new NextStep.Done<>(result.apply(done.result()));
+        }
+        if (step instanceof NextStep.Undone<R> undone) {
+            return new NextStep.Undone<>(undone.message());
+        }
+        throw new AssertionError("unhandled: " + step);
+    }
+
+    /** Returns the result of an operation that ends with whatever it could do. */
+    static Result result(String complete, List<String> problems, Record report) {
+        return Result.of(
+                problems.isEmpty() ? complete : "not finished; repeat it when these problems are solved",
+                problems,
+                report);
+    }
+}
