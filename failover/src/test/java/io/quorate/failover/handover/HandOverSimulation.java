@@ -57,10 +57,19 @@ final class HandOverSimulation {
         TWO_SPLITS_OF_ONE_ROUTE,
         TWO_SWITCHOVERS,
         SWITCHOVER_AND_BACK,
-        SPLIT_AND_SWITCHOVER;
+        SPLIT_AND_SWITCHOVER,
+        REPLACE,
+        DRAIN,
+        SPLIT_AND_REPLACE,
+        DRAIN_AND_SPLIT;
+
+        /** Returns those that have only splits and switchovers. */
+        static List<Scenario> handOvers() {
+            return List.of(values()).subList(0, REPLACE.ordinal());
+        }
 
         static Scenario of(long seed) {
-            return values()[(int) (seed / SETUPS % values().length)];
+            return handOvers().get((int) (seed / SETUPS % handOvers().size()));
         }
     }
 
@@ -212,6 +221,8 @@ final class HandOverSimulation {
     private void begin() {
         ModelTask split = new ModelTask(true, world.home, ORDERS);
         ModelTask switchover = new ModelTask(false, world.home, ORDERS);
+        ModelTask replace = new ModelTask(ModelTask.Kind.REPLACE, world.home, ORDERS);
+        ModelTask drain = new ModelTask(ModelTask.Kind.DRAIN, world.home, ORDERS);
         List<ModelTask> tasks =
                 switch (scenario) {
                     case SPLIT, ABORTED_SPLIT -> List.of(split);
@@ -221,8 +232,12 @@ final class HandOverSimulation {
                     case TWO_SWITCHOVERS -> List.of(switchover, switchover);
                     case SWITCHOVER_AND_BACK -> List.of(switchover, new ModelTask(false, world.remote, ORDERS));
                     case SPLIT_AND_SWITCHOVER -> List.of(split, switchover);
+                    case REPLACE -> List.of(replace);
+                    case DRAIN -> List.of(drain);
+                    case SPLIT_AND_REPLACE -> List.of(split, replace);
+                    case DRAIN_AND_SPLIT -> List.of(drain, split);
                 };
-        if (!tasks.get(0).split()) {
+        if (tasks.get(0).equals(switchover)) {
             attachStandby();
             families.get(0).hasArbiter = (seed & 4) != 0;
             if (families.get(0).hasArbiter) {

@@ -116,7 +116,7 @@ class HandOverSimulationTest {
 
     @Test
     void aSeedAlwaysRunsTheSameWay() {
-        for (Scenario scenario : Scenario.values()) {
+        for (Scenario scenario : Scenario.handOvers()) {
             HandOverSimulation first = new HandOverSimulation(7, scenario, Runs.IN_THE_COMMAND);
             HandOverSimulation second = new HandOverSimulation(7, scenario, Runs.IN_THE_COMMAND);
             first.runWithRandomFaults();

@@ -6,6 +6,7 @@ import io.quorate.failover.procedure.IntentRules;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.node.EvacuationState;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +57,7 @@ final class ModelOperations {
 
     /** Returns nothing if another operation is in the way. */
     Optional<Operation> submit(ModelTask task, boolean abort) {
-        return submit(task, task.kind(), abort);
+        return submit(task, task.procedureKind(), abort);
     }
 
     private <A extends Record> Optional<Operation> submit(ModelTask task, ProcedureKind<A> kind, boolean abort) {
@@ -80,8 +81,19 @@ final class ModelOperations {
             return Optional.of(running);
         }
         Rule.ONE_RUNNER.check(
-                running().stream().noneMatch(other -> other.task.shard().equals(task.shard())),
+                running().stream()
+                        .noneMatch(other ->
+                                other.task.shard().equals(task.shard()) && other.task.evacuates() == task.evacuates()),
                 () -> "two operations work on " + task.shard());
+        for (Operation other : running()) {
+            other.intent
+                    .memo()
+                    .map(memo -> AdminJson.read(memo, EvacuationState.class))
+                    .ifPresent(state -> Rule.ONE_RUNNER.check(
+                            state.begun().stream()
+                                    .noneMatch(it -> it.move().shard().equals(task.shard())),
+                            () -> "an operation begins while " + task.shard() + " moves"));
+        }
         Operation added = new Operation(
                 task, Intent.of(stored.size() + 1, request, kind.subject(arguments), kind.locks(arguments), millis()));
         operations.add(added);
@@ -95,6 +107,10 @@ final class ModelOperations {
 
     List<Operation> running() {
         return operations.stream().filter(it -> !it.intent.status().hasEnded()).toList();
+    }
+
+    boolean isLocked(String lock) {
+        return running().stream().anyMatch(it -> it.intent.locks().contains(lock));
     }
 
     void abort(Operation operation) {

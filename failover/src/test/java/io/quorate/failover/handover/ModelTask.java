@@ -1,27 +1,60 @@
 package io.quorate.failover.handover;
 
+import io.quorate.failover.operations.DrainOptions;
+import io.quorate.failover.operations.ReplaceOptions;
 import io.quorate.failover.operations.SplitOptions;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
+import io.quorate.failover.procedure.kinds.DrainKind;
+import io.quorate.failover.procedure.kinds.ReplaceKind;
 import io.quorate.failover.procedure.kinds.SplitKind;
 import io.quorate.failover.procedure.kinds.SwitchoverKind;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.util.List;
 import java.util.Optional;
 
-/** A split or a switchover that the operator asks a model cluster for. */
-record ModelTask(boolean split, ModelCluster cluster, ShardId shard) {
+/** An operation that the operator asks a model cluster for. */
+record ModelTask(Kind kind, ModelCluster cluster, ShardId shard) {
+    /** An evacuation takes all shards off one node; its shard only names the clients to check. */
+    enum Kind {
+        SPLIT,
+        SWITCHOVER,
+        REPLACE,
+        DRAIN
+    }
+
+    static final NodeId LEAVING = new NodeId("n1");
+
     private static final long MAX_PAUSE_MILLIS = 600;
 
-    ProcedureKind<?> kind() {
-        return split ? new SplitKind() : new SwitchoverKind();
+    ModelTask(boolean split, ModelCluster cluster, ShardId shard) {
+        this(split ? Kind.SPLIT : Kind.SWITCHOVER, cluster, shard);
+    }
+
+    boolean evacuates() {
+        return kind == Kind.REPLACE || kind == Kind.DRAIN;
+    }
+
+    ProcedureKind<?> procedureKind() {
+        return switch (kind) {
+            case SPLIT -> new SplitKind();
+            case SWITCHOVER -> new SwitchoverKind();
+            case REPLACE -> new ReplaceKind();
+            case DRAIN -> new DrainKind();
+        };
     }
 
     Record arguments(HandOverSimulation simulation) {
-        return split ? splitOptions(simulation) : switchoverOptions(simulation);
+        return switch (kind) {
+            case SPLIT -> splitOptions(simulation);
+            case SWITCHOVER -> switchoverOptions(simulation);
+            case REPLACE -> new ReplaceOptions(LEAVING, cluster.address);
+            case DRAIN -> new DrainOptions(LEAVING);
+        };
     }
 
     private SplitOptions splitOptions(HandOverSimulation simulation) {
@@ -54,14 +87,14 @@ record ModelTask(boolean split, ModelCluster cluster, ShardId shard) {
 
     /** Returns the procedure that a command runs in its own process. */
     Procedure<HandOverReport> open(ModelCaller caller) {
-        return split
+        return kind == Kind.SPLIT
                 ? newSplit(caller).procedure(SplitKind.request(splitOptions(caller.simulation)))
                 : newSwitchover(caller).procedure(SwitchoverKind.request(switchoverOptions(caller.simulation)));
     }
 
-    /** Returns the procedure that the metadata leader runs. */
+    /** Returns the split or switchover that the metadata leader runs. */
     Procedure<Result> open(ModelCaller caller, Submission request) {
-        return split
+        return kind == Kind.SPLIT
                 ? SplitKind.procedure(newSplit(caller), splitOptions(caller.simulation), request)
                 : SwitchoverKind.procedure(newSwitchover(caller), switchoverOptions(caller.simulation), request);
     }

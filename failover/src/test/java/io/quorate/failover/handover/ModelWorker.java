@@ -8,6 +8,7 @@ import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureRunner;
+import io.quorate.statemachine.node.ModelEvacuation;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.OptionalLong;
@@ -161,6 +162,10 @@ final class ModelWorker extends ModelCaller
 
     @Override
     public Procedure<Result> open(Intent intent, Consumer<String> progress) {
+        if (task.evacuates()) {
+            ModelMembers members = new ModelMembers(this, task.cluster(), cluster::isLocked);
+            return new ModelEvacuation(ModelTask.LEAVING, members, runner.memoOf(intent));
+        }
         Procedure<Result> steps = task.open(this, intent.request());
         return new Procedure<>() {
             @Override

@@ -89,7 +89,7 @@ class OperationSimulationTest {
 
     @Test
     void aSeedAlwaysRunsTheSameWay() {
-        for (long seed = 0; seed < Scenario.values().length; seed++) {
+        for (long seed = 0; seed < 200; seed += HandOverSimulation.SETUPS) {
             assertThat(simulate(seed)).hasToString(simulate(seed).toString());
         }
     }

@@ -96,13 +96,26 @@ class PlantedHandOverBugsTest {
             handover.SplitAbort # Optional.of(shard.groupId()) # Optional.empty() # LAST_COPY_IS_KEPT
             handover.ShardSplit # refill(leader, before) # NOTHING # THERE_IS_A_WAY_ON
             procedure.ProcedureRunner # intent.claim() == claim && # true && # ONE_RUNNER
-            procedure.IntentRules # other.locks().contains(lock) # false # ONE_RUNNER
+            procedure.IntentRules # other.holds(lock) # false # ONE_RUNNER
             procedure.ProcedureRunner # claim > 1 || procedures.mayHaveChanged() # procedures.mayHaveChanged() # TRUE_OUTCOME
             """)
     void aBugIsCaughtUnderTheRunner(String className, String before, String after, String report) throws Exception {
         Patch bug = Patch.ofMain("failover", "io.quorate.failover." + className, before, after);
 
         assertThat(OPERATIONS.failureOf(RANDOM, bug, directory)).contains(report);
+    }
+
+    @Test
+    void aSplitThatIgnoresTheLockOfAMoveIsCaught() throws Exception {
+        Patch bug = Patch.ofMain(
+                "failover",
+                "io.quorate.failover.procedure.IntentRules",
+                "other.holds(lock)",
+                "other.locks().contains(lock)");
+
+        assertThat(new PatchedTestRun("failover", PACKAGE + "EvacuationSimulationTest")
+                        .failureOf(RANDOM, bug, directory))
+                .contains("ONE_RUNNER", "while orders moves");
     }
 
     @Test
