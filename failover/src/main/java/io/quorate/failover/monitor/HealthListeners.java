@@ -2,6 +2,7 @@ package io.quorate.failover.monitor;
 
 import io.quorate.failover.detector.Assessment;
 import io.quorate.failover.detector.HealthEvent;
+import io.quorate.statemachine.transport.PeerEvents;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -11,6 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +25,8 @@ final class HealthListeners {
     private final List<Consumer<HealthEvent>> listeners = new CopyOnWriteArrayList<>();
     private final AtomicLong dropped = new AtomicLong();
     private volatile ThreadPoolExecutor thread;
+    private final OutageLines outages = new OutageLines();
+    private volatile Predicate<NodeId> pinged = node -> false;
 
     HealthListeners(NodeId self) {
         this.self = self;
@@ -32,6 +36,11 @@ final class HealthListeners {
     void start(ThreadOwner threads) {
         thread = threads.pool(self + "-health-events", 1, MAX_WAITING_EVENTS, Stop.INTERRUPT);
         thread.setRejectedExecutionHandler((task, executor) -> dropped.incrementAndGet());
+    }
+
+    /** Names the nodes whose outages this node's pings log already. */
+    void leaveOutagesTo(Predicate<NodeId> pings) {
+        pinged = pings;
     }
 
     void add(Consumer<HealthEvent> listener) {
@@ -51,21 +60,38 @@ final class HealthListeners {
         if (lost > 0) {
             log.warn("[{}] dropped {} health events, because a listener is too slow", self, lost);
         }
-        Assessment now = event.now();
-        log.info(
-                "[{}] health of {}{}: {} -> {}{}",
-                self,
-                event.shard().map(shard -> shard + " on ").orElse(""),
-                event.peer().node(),
-                event.before(),
-                now.state(),
-                now.reason().isEmpty() ? "" : ": " + now.reason());
+        write(event);
         for (Consumer<HealthEvent> listener : listeners) {
             try {
                 listener.accept(event);
             } catch (RuntimeException e) {
                 log.warn("[{}] a health listener failed", self, e);
             }
+        }
+    }
+
+    private void write(HealthEvent event) {
+        Assessment now = event.now();
+        NodeId node = event.peer().node();
+        String reason = now.reason().isEmpty() ? "" : ": " + now.reason();
+        if (event.shard().isPresent()) {
+            log.info(
+                    "[{}/{}] health of the replica on {}: {} -> {}{}",
+                    self,
+                    event.shard().get(),
+                    node,
+                    event.before(),
+                    now.state(),
+                    reason);
+            return;
+        }
+        String format = "[{}] health of {}: {} -> {}{}";
+        Object[] arguments = {self, node, event.before(), now.state(), reason};
+        switch (outages.of(node, now.state(), now.cause(), pinged.test(node))) {
+            case DOWN -> log.warn(PeerEvents.DOWN, format, arguments);
+            case UP -> log.info(PeerEvents.UP, format, arguments);
+            case DETAIL -> log.debug(format, arguments);
+            default -> log.info(format, arguments);
         }
     }
 }

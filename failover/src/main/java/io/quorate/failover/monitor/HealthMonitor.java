@@ -35,6 +35,7 @@ public final class HealthMonitor implements NodeModule, HealthSource {
         node.serve(HEALTH, request -> HealthJson.write(report())); // first, because it refuses a second monitor
         node.addToStatus(() -> HealthJson.write(report()));
         listeners.start(node.threads());
+        listeners.leaveOutagesTo(node.shards()::pings);
         MonitorLoop loop = new MonitorLoop(node, settings, listeners);
         running = Optional.of(loop);
         loop.start();

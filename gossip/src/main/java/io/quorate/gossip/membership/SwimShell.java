@@ -162,7 +162,7 @@ final class SwimShell implements MembershipService {
 
     private void logChange(MemberStatus status) {
         Member member = status.member();
-        log.info(
+        log.debug(
                 "[{}] member {} at {} is {}, incarnation number {}{}",
                 self,
                 member.id(),

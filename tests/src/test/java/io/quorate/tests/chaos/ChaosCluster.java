@@ -45,7 +45,7 @@ final class ChaosCluster implements AutoCloseable {
     private static final Duration MOMENT = Duration.ofSeconds(5);
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     /** Checkpoints often enough that restarts and peers left behind meet them, and the Raft log is purged. */
-    private static final String SETTINGS =
+    static final String SETTINGS =
             "preset: " + System.getProperty("chaos.preset", "lan") + "\ncheckpoint:\n  interval: 15s\n";
 
     private final NodeProcesses nodes;

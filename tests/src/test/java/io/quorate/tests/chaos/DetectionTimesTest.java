@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ChildProcess;
+import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.monitor.HealthMonitor;
 import io.quorate.statemachine.client.QuorateClient;
@@ -13,6 +14,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Role;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -58,7 +60,9 @@ class DetectionTimesTest {
     void startUnderLoad() throws Exception {
         String library = PreloadedLibrary.compile("slowfsync", directory).toString();
         cluster = ChaosCluster.start(
-                directory.resolve("nodes"),
+                ProcessCluster.open(directory.resolve("nodes"), true),
+                Role.VOTER,
+                ChaosCluster.SETTINGS + "log: {level: debug}\n",
                 spec -> spec.withEnv(Map.of(
                         "LD_PRELOAD",
                         library,

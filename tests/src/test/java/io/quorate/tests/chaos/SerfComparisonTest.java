@@ -66,7 +66,7 @@ class SerfComparisonTest {
         report = Report.begin("serf", 0);
         ProcessCluster processes = ProcessCluster.open(report.directory().resolve("nodes"), true);
         List<String> jvmArgs = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-        try (NodeProcesses nodes = new NodeProcesses(processes, MEMBERS, jvmArgs, "");
+        try (NodeProcesses nodes = new NodeProcesses(processes, MEMBERS, jvmArgs, "log: {level: debug}\n");
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(3), Optional.empty(), TIMEOUT, line -> {})) {
             for (int member = 1; member <= MEMBERS; member++) {
                 startAgent(member);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.group.RatisConnections;
@@ -9,6 +10,7 @@ import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerLinks;
+import io.quorate.statemachine.transport.PeerEvents;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import java.util.List;
@@ -65,7 +67,7 @@ final class OtherNodes implements NodeWatch {
         this.shards = shards;
         this.executors = executors;
         this.heartbeats = new SharedHeartbeats(config.cluster(), config.raft().pace(), calls::heartbeat);
-        this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, address -> executors
+        this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, this::lost, address -> executors
                 .scheduler()
                 .execute(() -> safely(() -> reachedAgain(address))));
     }
@@ -110,12 +112,25 @@ final class OtherNodes implements NodeWatch {
         return calls.isGone(address);
     }
 
-    private void reachedAgain(String address) {
-        List<PeerId> there = shards.otherPeers().stream()
+    private List<PeerId> peersAt(String address) {
+        return shards.otherPeers().stream()
                 .filter(peer -> peer.address().equals(address))
                 .map(Peer::id)
+                .distinct()
                 .toList();
-        log.info("[{}] {} can be reached again", self, there);
+    }
+
+    private void lost(String address, Throwable failure) {
+        Throwable cause = Completions.cause(failure);
+        String detail = cause.getCause() == null
+                ? cause.getMessage()
+                : cause.getMessage() + ": " + cause.getCause().getMessage();
+        log.warn(PeerEvents.DOWN, "[{}] {} at {} cannot be reached: {}", self, peersAt(address), address, detail);
+    }
+
+    private void reachedAgain(String address) {
+        List<PeerId> there = peersAt(address);
+        log.info(PeerEvents.UP, "[{}] {} can be reached again", self, there);
         // An established connection may carry a checkpoint over a slow link, and notices its own silence.
         List<PeerId> unconnected =
                 there.stream().filter(peer -> !dialer.isEstablished(peer)).toList();

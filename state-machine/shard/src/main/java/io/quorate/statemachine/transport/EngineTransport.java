@@ -221,7 +221,19 @@ public final class EngineTransport implements AutoCloseable {
 
         private void broken(String address, Status status) {
             if (failures.put(address, status.getCode()) != status.getCode()) {
-                log.info("the {} stream to {} ended: {} {}", name, address, status.getCode(), status.getDescription());
+                // A node that is starting does not run its engines yet.
+                if (status.isOk()
+                        || status.getCode() == Status.Code.NOT_FOUND
+                        || PeerEvents.isConnectionLoss(status.getCode())) {
+                    log.debug("the {} stream to {} ended: {}", name, address, status);
+                } else {
+                    log.info(
+                            "the {} stream to {} ended: {} {}",
+                            name,
+                            address,
+                            status.getCode(),
+                            status.getDescription());
+                }
             }
             receiver.disconnected(address);
         }

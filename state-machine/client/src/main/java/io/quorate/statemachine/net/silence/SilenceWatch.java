@@ -103,7 +103,7 @@ public final class SilenceWatch extends ChannelDuplexHandler {
     /** An orderly close would wait for the other end, and the kernel would go on resending what is unsent. */
     private void close(ChannelHandlerContext context) {
         if (context.channel().isActive()) {
-            log.info("closing the connection to {}, which has fallen silent", remote);
+            log.debug("closing the connection to {}, which has fallen silent", remote);
             context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
         }
         context.fireExceptionCaught(new IOException("the connection has fallen silent"));

@@ -1,12 +1,14 @@
 package io.quorate.statemachine.raft.replication;
 
 import io.quorate.statemachine.raft.compat.RatisDialer;
+import io.quorate.statemachine.transport.PeerEvents;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -16,6 +18,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
@@ -67,6 +70,9 @@ final class EntryStream {
 
     private volatile Optional<Call> current = Optional.empty();
     private long nextCallId;
+
+    /** Whether a failure was logged since the follower last accepted entries. */
+    private final AtomicBoolean failing = new AtomicBoolean();
 
     EntryStream(Owner owner, ClientInterceptor transport) {
         this.owner = owner;
@@ -145,8 +151,7 @@ final class EntryStream {
                 request.latency().stop();
                 metrics.onRequestTimeout(followerId, false);
                 follower.getErrorState().updateErrorCount(true);
-                LogAppender.LOG.warn(
-                        "{}: no reply in time to the entries from {}", follower.getName(), request.firstIndex());
+                log.debug("{}: no reply in time to the entries from {}", follower.getName(), request.firstIndex());
             }
         }
         if (current.isPresent() && deadline.expire(nowNanos)) {
@@ -235,6 +240,7 @@ final class EntryStream {
             follower.updateLastRpcResponseTime();
             follower.getErrorState().updateErrorCount(!accepted);
             if (accepted) {
+                failing.lazySet(false);
                 metrics.onRequestSuccess(followerId, false);
                 follower.updateNextIndex(reply.getMatchIndex() + 1);
                 return follower.updateMatchIndex(reply.getMatchIndex());
@@ -264,7 +270,12 @@ final class EntryStream {
                 pending.clear();
             }
             metrics.onRequestRetry();
-            if (follower.getErrorState().updateErrorCount(true) == 1) {
+            follower.getErrorState().updateErrorCount(true);
+            if (PeerEvents.isConnectionLoss(status.getCode())
+                    || GrpcUtil.unwrapIOException(status.asRuntimeException(trailers))
+                            instanceof ServerNotReadyException) {
+                log.debug("{}: the stream of entries ended: {}", follower.getName(), status);
+            } else if (!failing.getAndSet(true)) {
                 LogAppender.LOG.warn(
                         "{}: sending entries failed: {} {}",
                         follower.getName(),

@@ -26,6 +26,7 @@ import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -433,6 +434,12 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** Returns a transport on this node's port for an engine or another protocol. */
     public PeerTransport transportOf(String protocol) {
         return resources.transportOf(protocol);
+    }
+
+    /** Returns whether this node pings another, which it does while they share a Raft or Paxos shard. */
+    public boolean pings(NodeId node) {
+        return lives.served().otherPeers().stream()
+                .anyMatch(peer -> peer.id().node().equals(node));
     }
 
     /** Returns where the cluster's peers are now. */

@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -24,6 +25,7 @@ public final class PeerLinks {
     private final Supplier<? extends Collection<String>> addresses;
     private final Function<String, ? extends CompletableFuture<?>> ask;
     private final Consumer<String> silent;
+    private final BiConsumer<String, Throwable> lost;
     private final Consumer<String> back;
     private final Map<String, Link> links = new HashMap<>();
 
@@ -38,13 +40,16 @@ public final class PeerLinks {
      * @param addresses of the nodes that matter now
      * @param ask asks a node; ends within a period, failed if there was no answer
      * @param silent told each time that a node did not answer: it is to be asked over another connection next
+     * @param lost told once, with the failure, when a node has not answered twice in a row
      * @param back told when a node answers that did not twice in a row or more, on the thread of the answer; must not block
      */
     public PeerLinks(
             Supplier<? extends Collection<String>> addresses,
             Function<String, ? extends CompletableFuture<?>> ask,
             Consumer<String> silent,
+            BiConsumer<String, Throwable> lost,
             Consumer<String> back) {
+        this.lost = lost;
         this.addresses = addresses;
         this.ask = ask;
         this.silent = silent;
@@ -74,6 +79,9 @@ public final class PeerLinks {
     private int note(String address, Link link) {
         if (link.asked.isCompletedExceptionally()) {
             silent.accept(address);
+            if (link.unanswered + 1 == LOST_AFTER) {
+                link.asked.whenComplete((answer, failure) -> lost.accept(address, failure));
+            }
             return link.unanswered + 1;
         }
         return 0;

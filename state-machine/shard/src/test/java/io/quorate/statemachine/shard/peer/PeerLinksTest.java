@@ -14,8 +14,10 @@ class PeerLinksTest {
     private final List<CompletableFuture<Void>> asked = new ArrayList<>();
     private final List<String> silent = new ArrayList<>();
     private final List<String> back = new ArrayList<>();
+    private final List<String> lost = new ArrayList<>();
     private List<String> addresses = List.of(A);
-    private final PeerLinks links = new PeerLinks(() -> addresses, this::ask, silent::add, back::add);
+    private final PeerLinks links =
+            new PeerLinks(() -> addresses, this::ask, silent::add, (address, failure) -> lost.add(address), back::add);
 
     private CompletableFuture<Void> ask(String address) {
         CompletableFuture<Void> answer = new CompletableFuture<>();
@@ -34,6 +36,13 @@ class PeerLinksTest {
             }
         }
         links.look();
+    }
+
+    @Test
+    void anOutageIsReportedOnceAndOneLateAnswerIsNot() {
+        look(true, false, true, false, false, false, false, true, true);
+        assertThat(lost).containsExactly(A);
+        assertThat(back).containsExactly(A);
     }
 
     @Test
