@@ -72,6 +72,11 @@ http: 127.0.0.1:7101
 # How much /metrics shows of each replica: full, or lean (about 40 series, for many shards).
 # metrics: full
 
+# What the node writes to standard error. 'quorate debug log-level' changes the level while it runs.
+# log:
+#   level: info            # error, warn, info or debug
+#   format: text           # or json: one object on each line
+
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.7 times as much.
 # memory: 224MiB
 

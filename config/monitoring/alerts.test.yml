@@ -26,6 +26,21 @@ tests:
           - {labels: '{alertname="QuorateNodeDown", cluster="west", instance="w1"}', value: 1}
           - {labels: '{alertname="QuorateClusterDown", cluster="west"}', value: 1}
 
+  - name: a heap that stays nearly full is reported, and one that is freed again is not
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: 'quorate_heap_retained_ratio{instance="n1"}', values: 0.9x12}
+      - {series: 'quorate_heap_retained_ratio{instance="n2"}', values: 0.95x5 0.4 0.95x5}
+    promql_expr_test:
+      - expr: *firing
+        eval_time: 9m
+        exp_samples: []
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="QuorateHeapNearlyFull", instance="n1"}', value: 1}
+
   - name: findings that last are reported, unless only a node that is cut off has them
     interval: 1m
     input_series:

@@ -80,6 +80,14 @@ groups:
           summary: "An fsync on {{ $labels.instance }} takes {{ $value | humanizeDuration }}."
           description: "Check the disk, and what else uses it. Every write waits for an fsync."
 
+      - alert: QuorateHeapNearlyFull
+        expr: quorate_heap_retained_ratio > 0.85
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "The heap of {{ $labels.instance }} stays {{ $value | humanizePercentage }} full after garbage collection."
+          description: "Raise -Xmx in QUORATE_JAVA_OPTS, or move replicas away. Long collections cause elections."
+
       - alert: QuorateCertificateExpiresSoon
         expr: quorate_tls_expiry_seconds < 7 * 86400 >= 86400
         for: 5m

@@ -13,12 +13,14 @@ import io.quorate.server.metrics.BackupMetrics;
 import io.quorate.server.metrics.CertificateMetrics;
 import io.quorate.server.metrics.DiskMetrics;
 import io.quorate.server.metrics.HealthMetrics;
+import io.quorate.server.metrics.HeapMetrics;
 import io.quorate.server.metrics.MembershipMetrics;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.metrics.PlannerMetrics;
 import io.quorate.server.metrics.UsageMetrics;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.net.PortBinding;
+import io.quorate.server.support.RuntimeSupport;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.node.NodeBuilder;
@@ -122,12 +124,14 @@ public final class QuorateServer implements AutoCloseable {
         BackupMetrics.register(metrics, BackupScheduler.start(opened, settings.backups));
         NodeModules.attach(opened, usage);
         NodeModules.attach(opened, api);
+        NodeModules.attach(opened, new RuntimeSupport(samples));
         health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
     }
 
     private void registerMetrics(ServerBuilder settings) {
         DiskMetrics.register(metrics, settings.node.dataDirectory(), settings.node.diskReserveBytes());
+        HeapMetrics.register(metrics);
         Path data = settings.node.dataDirectory();
         metrics.registerGauge("quorate_replicas_differing", () -> ReplicaComparisons.differing(data));
         settings.node.tls().ifPresent(files -> CertificateMetrics.register(metrics, files));

@@ -91,6 +91,8 @@ class CommandAnswersTest {
                 "repair",
                 "salvage list",
                 "losses list",
+                "debug bundle --save " + directory.resolve("bundle.zip"),
+                "debug log-level",
                 "operations list",
                 "operations show split-5f3a9c01b2d4",
                 "operations abort split-5f3a9c01b2d4",

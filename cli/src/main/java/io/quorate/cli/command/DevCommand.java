@@ -1,15 +1,19 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.local.DevCluster;
+import io.quorate.cli.local.DevPorts;
 import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Runs a local cluster until the process is told to stop. */
 @Command(
@@ -17,10 +21,14 @@ import picocli.CommandLine.Mixin;
         description = {
             "Runs three local nodes with a shard until Ctrl-C, and prints the address of the topology page.",
             "",
-            "The nodes use free ports on the loopback interface, without TLS. A node that you kill is restarted after ten"
+            "The nodes listen on the loopback interface, without TLS. A node that you kill is restarted after ten"
                     + " seconds. Ctrl-C stops the nodes and deletes their data, unless --keep is given."
         },
-        footer = {"  quorate dev", "  quorate dev --consensus paxos --json", "  quorate dev --keep --directory /tmp/dev"
+        footer = {
+            "  quorate dev",
+            "  quorate dev --port 7001 --http-port 8001",
+            "  quorate dev --consensus paxos --json",
+            "  quorate dev --keep --directory /tmp/dev"
         })
 final class DevCommand implements Callable<Integer> {
     @Mixin
@@ -32,18 +40,41 @@ final class DevCommand implements Callable<Integer> {
     @Mixin
     private EngineOptions engine;
 
+    @Option(
+            names = "--port",
+            paramLabel = "PORT",
+            description = "The port of n1; n2 and n3 take the next two. Default: free ports.")
+    private Integer port;
+
+    @Option(
+            names = "--http-port",
+            paramLabel = "PORT",
+            description = "The HTTP port of n1; n2 and n3 take the next two. Default: free ports.")
+    private Integer httpPort;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         place.check();
         var consensus = engine.consensus();
+        DevPorts ports = ports();
         try (ProcessCluster processes = place.open()) {
             output.progress("starting three nodes ...");
-            DevCluster cluster = new DevCluster(processes);
+            DevCluster cluster = new DevCluster(processes, ports);
             DevCluster.Started started = cluster.start(consensus);
             output.tell(started, text(started, place.kept(processes).isPresent()));
             cluster.supervise(output::note);
         }
         return ExitCode.OK.status();
+    }
+
+    private DevPorts ports() {
+        try {
+            return DevPorts.of(Optional.ofNullable(port), Optional.ofNullable(httpPort));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
+        } catch (IOException e) {
+            throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
+        }
     }
 
     private static String text(DevCluster.Started cluster, boolean kept) {

@@ -1,6 +1,7 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.certs.CertsCommand;
+import io.quorate.cli.command.cluster.DebugCommand;
 import io.quorate.cli.command.cluster.FailoverCommand;
 import io.quorate.cli.command.cluster.InitCommand;
 import io.quorate.cli.command.cluster.LeaderCommand;
@@ -89,6 +90,7 @@ final class QuorateCommand extends CommandGroup {
             LossesCommand.class,
             RaidCommand.class,
             WalCommand.class,
+            DebugCommand.class,
             DevCommand.class,
             CertsCommand.class,
             DemoCommand.class);

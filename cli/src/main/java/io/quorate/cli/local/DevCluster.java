@@ -1,7 +1,6 @@
 package io.quorate.cli.local;
 
 import io.quorate.cli.process.ChildProcess;
-import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.TrialJvm;
 import io.quorate.server.ui.TopologyPage;
@@ -20,10 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /** Three node processes with HTTP ports and one {@code kv} shard, for trials. Closing the {@link ProcessCluster} ends them. */
 public final class DevCluster {
-    private static final int NODES = 3;
+    private static final int NODES = DevPorts.NODES;
     private static final ShardId SHARD = new ShardId("orders");
     private static final List<String> JVM_ARGS = TrialJvm.options(System.getenv());
     private static final Duration START = Duration.ofSeconds(60);
@@ -45,19 +45,21 @@ public final class DevCluster {
 
     private final ProcessCluster processes;
     private final NodeProcesses nodes;
+    private final DevPorts ports;
     private final BlockingQueue<ChildProcess> dueForRestart = new ArrayBlockingQueue<>(NODES);
 
-    /** Picks free ports, and starts nothing yet. */
-    public DevCluster(ProcessCluster processes) {
+    /** Starts nothing yet. */
+    public DevCluster(ProcessCluster processes, DevPorts ports) {
+        this.ports = ports;
         this.processes = processes;
-        this.nodes = new NodeProcesses(processes, NODES, JVM_ARGS, "");
+        this.nodes = new NodeProcesses(processes, ports.listen(), JVM_ARGS, "", UnaryOperator.identity());
     }
 
     /** Starts the nodes, forms the cluster and creates the shard. */
     public Started start(Consensus consensus) throws IOException, InterruptedException {
         List<Node> started = new ArrayList<>();
         for (int node = 1; node <= NODES; node++) {
-            String http = "127.0.0.1:" + FreePorts.pick(1).get(0);
+            String http = "127.0.0.1:" + ports.http().get(node - 1);
             ChildProcess process = nodes.launch(node, "http: " + http + "\n");
             started.add(new Node(process.name(), process.pid(), nodes.address(node), "http://" + http));
         }

@@ -51,8 +51,17 @@ public final class NodeProcesses implements AutoCloseable {
             List<String> jvmArgs,
             String settings,
             UnaryOperator<JavaProcessSpec> tuning) {
+        this(processes, FreePorts.pick(nodes), jvmArgs, settings, tuning);
+    }
+
+    NodeProcesses(
+            ProcessCluster processes,
+            List<Integer> ports,
+            List<String> jvmArgs,
+            String settings,
+            UnaryOperator<JavaProcessSpec> tuning) {
         this.processes = processes;
-        this.ports = FreePorts.pick(nodes);
+        this.ports = List.copyOf(ports);
         this.jvmArgs = List.copyOf(jvmArgs);
         this.settings = settings;
         this.tuning = tuning;

@@ -4,14 +4,20 @@ import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ConfiguratorRank;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.Layout;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import io.quorate.cli.text.TerminalText;
+import io.quorate.server.support.NodeLog;
+import io.quorate.topology.NodeId;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -20,8 +26,10 @@ import org.slf4j.LoggerFactory;
  */
 @ConfiguratorRank(ConfiguratorRank.FALLBACK + 5)
 public final class LogSetup extends ContextAwareBase implements Configurator {
+    static final String RATIS = "org.apache.ratis";
+    static final String AUDIT = "io.quorate.audit";
     private static final String OURS = "quorate.log.setup";
-    private static final String RATIS = "org.apache.ratis";
+    private static final String NODE_LOG = "quorate.log.node";
     private static final String LINE = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} - %msg%n";
     private static final int RATIS_EVENTS_A_MINUTE = 3;
     private static final int KINDS = 500;
@@ -36,23 +44,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         context.putProperty(OURS, "true");
-        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.setLevel(Level.WARN);
-        root.addAppender(console(context, LINE + "%ex"));
+        context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
+        attach(context, console(context, text(context, "%ex")), console(context, text(context, "%ex{2}")));
         // gRPC, as it comes with Ratis, logs by the JDK's own logging, which prints what it likes.
         java.util.logging.Logger.getLogger("").setLevel(java.util.logging.Level.WARNING);
         CHANNELS.setLevel(java.util.logging.Level.SEVERE);
 
-        // Ratis warns of the same follower many times a second, with stack traces of its thread pools.
-        Logger ratis = context.getLogger(RATIS);
-        DampingAppender damped = new DampingAppender(
-                new FloodDamper(RATIS_EVENTS_A_MINUTE, 60_000, KINDS), console(context, LINE + "%ex{2}"), ratis);
-        damped.setContext(context);
-        damped.setName("ratis");
-        damped.start();
-        ratis.setLevel(Level.WARN);
-        ratis.setAdditive(false);
-        ratis.addAppender(damped);
+        context.getLogger(RATIS).setLevel(Level.WARN);
         // Netty warns on a machine without a MAC address, although the random bytes that it takes instead serve as
         // well.
         context.getLogger(RATIS + ".thirdparty.io.netty.util.internal.MacAddressUtil")
@@ -60,11 +58,55 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Also tells of every change of state: right for a node. Changes nothing where a file has set logging up. */
+    private static void attach(
+            LoggerContext context, Appender<ILoggingEvent> general, Appender<ILoggingEvent> forRatis) {
+        Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
+        root.detachAndStopAllAppenders();
+        root.addAppender(general);
+
+        // Ratis warns of the same follower many times a second, with stack traces of its thread pools.
+        Logger ratis = context.getLogger(RATIS);
+        DampingAppender damped =
+                new DampingAppender(new FloodDamper(RATIS_EVENTS_A_MINUTE, 60_000, KINDS), forRatis, ratis);
+        damped.setContext(context);
+        damped.setName("ratis");
+        damped.addFilter(new PeerNoiseFilter(context.getLogger("io.quorate")::isDebugEnabled));
+        damped.start();
+        ratis.setAdditive(false);
+        ratis.detachAndStopAllAppenders();
+        ratis.addAppender(damped);
+    }
+
+    /** Also tells of every change of state: right for a node without a file. Changes nothing where a file has set logging up. */
     public static void tellOfStates() {
         if (LoggerFactory.getILoggerFactory() instanceof LoggerContext context && context.getProperty(OURS) != null) {
             context.getLogger("io.quorate").setLevel(Level.INFO);
         }
+    }
+
+    /** Applies a node's settings, and keeps its recent events. Changes nothing where a file has set logging up. */
+    public static void forNode(NodeId node, LogSettings settings) {
+        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)
+                || context.getProperty(OURS) == null) {
+            return;
+        }
+        boolean json = settings.format() == LogSettings.Format.JSON;
+        ProcessLog log = new ProcessLog(context);
+        ConsoleAppender<ILoggingEvent> general = console(context, json ? new JsonLayout(node) : text(context, "%ex"));
+        ConsoleAppender<ILoggingEvent> forRatis =
+                console(context, json ? new JsonLayout(node) : text(context, "%ex{2}"));
+        attach(context, log.before(general), log.before(forRatis));
+        log.setLevel(settings.level());
+        context.putObject(NODE_LOG, log);
+        StrayOutput.capture();
+    }
+
+    /** Returns the log that {@link #forNode} has set up, if it has. */
+    public static Optional<NodeLog> nodeLog() {
+        return LoggerFactory.getILoggerFactory() instanceof LoggerContext context
+                        && context.getObject(NODE_LOG) instanceof NodeLog log
+                ? Optional.of(log)
+                : Optional.empty();
     }
 
     /**
@@ -83,16 +125,25 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
     }
 
-    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, String pattern) {
-        PatternLayoutEncoder encoder = new PatternLayoutEncoder() {
-            /** Messages quote names and errors that users and peers supplied. */
+    static Layout<ILoggingEvent> text(LoggerContext context, String exception) {
+        PatternLayout layout = new PatternLayout() {
+            /** Messages quote what users and peers supplied, so only the first line of an event starts at the margin. */
             @Override
-            public byte[] encode(ILoggingEvent event) {
-                return TerminalText.lines(getLayout().doLayout(event)).getBytes(StandardCharsets.UTF_8);
+            public String doLayout(ILoggingEvent event) {
+                return TerminalText.message(super.doLayout(event).stripTrailing()) + System.lineSeparator();
             }
         };
+        layout.setContext(context);
+        layout.setPattern(LINE + exception);
+        layout.start();
+        return layout;
+    }
+
+    private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, Layout<ILoggingEvent> layout) {
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
         encoder.setContext(context);
-        encoder.setPattern(pattern);
+        encoder.setCharset(StandardCharsets.UTF_8);
+        encoder.setLayout(layout);
         encoder.start();
         ConsoleAppender<ILoggingEvent> console = new ConsoleAppender<>();
         console.setContext(context);

@@ -1,6 +1,7 @@
 package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.cli.logging.LogSettings;
 import io.quorate.cli.setting.AddressText;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.setting.NumberText;
@@ -12,6 +13,7 @@ import io.quorate.failover.backup.AllowedPlaces;
 import io.quorate.server.http.HostNames;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
+import io.quorate.server.support.LogLevel;
 import io.quorate.server.tls.TlsException;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
@@ -121,6 +123,7 @@ public final class ConfigFile {
         MembershipPreset membership =
                 root.optional("membership", ConfigFile::membership).orElse(MembershipPreset.LAN);
         MetricsLevel metrics = root.optional("metrics", ConfigFile::metrics).orElse(MetricsLevel.FULL);
+        LogSettings log = root.section("log").map(ConfigFile::log).orElse(LogSettings.DEFAULT);
         Limits limits = root.section("limits")
                 .flatMap(section -> limits(section, preset))
                 .orElse(preset.limits());
@@ -153,6 +156,7 @@ public final class ConfigFile {
                 s3,
                 promoteStandbysAfter,
                 metrics,
+                log,
                 drain,
                 sendDelay,
                 frames,
@@ -168,6 +172,14 @@ public final class ConfigFile {
             case "wan" -> MembershipPreset.WAN;
             default -> throw new IllegalArgumentException("there is no preset '" + text + "', only lan, wan");
         };
+    }
+
+    private static LogSettings log(ConfigSection section) {
+        LogSettings settings = new LogSettings(
+                section.optional("level", LogLevel::parse).orElse(LogSettings.DEFAULT.level()),
+                section.optional("format", LogSettings.Format::parse).orElse(LogSettings.DEFAULT.format()));
+        section.refuseTheRest();
+        return settings;
     }
 
     private static MetricsLevel metrics(String text) {

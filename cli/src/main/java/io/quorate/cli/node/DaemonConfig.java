@@ -1,6 +1,7 @@
 package io.quorate.cli.node;
 
 import io.quorate.archive.s3.S3Access;
+import io.quorate.cli.logging.LogSettings;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
@@ -40,6 +41,7 @@ import java.util.Optional;
  * @param s3 how archives in S3 are reached
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
  * @param metrics how much {@code /metrics} shows of each replica
+ * @param log the level and format of its log
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param frames as {@link io.quorate.statemachine.raft.RatisSettings#frames}
@@ -71,6 +73,7 @@ public record DaemonConfig(
         S3Access s3,
         Optional<Duration> promoteStandbysAfter,
         MetricsLevel metrics,
+        LogSettings log,
         Duration drain,
         Duration sendDelay,
         boolean frames,

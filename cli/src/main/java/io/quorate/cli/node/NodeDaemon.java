@@ -1,12 +1,15 @@
 package io.quorate.cli.node;
 
+import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.plugin.ApplicationJars;
 import io.quorate.failover.Failover;
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerBuilder;
+import io.quorate.server.support.DaemonSupport;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.ship.HttpShipping;
@@ -56,6 +59,7 @@ public final class NodeDaemon implements AutoCloseable {
     private static QuorateServer startServer(DaemonConfig config, ApplicationCatalog applications) throws IOException {
         QuorateServer server =
                 serverBuilder(config, nodeBuilder(config, applications)).start();
+        NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
         if (config.servesAnybody()) {
             log.warn(
                     "[{}] whoever reaches {} may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set",

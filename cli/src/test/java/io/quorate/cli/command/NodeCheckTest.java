@@ -37,6 +37,19 @@ class NodeCheckTest {
     }
 
     @Test
+    void theSettingsInForceFollowTheVerdictWithoutCredentials() throws IOException {
+        CommandRun run = check(NODE + "log: {level: WARN}\ns3: {endpoint: 'https://ann:secret@s3.example.org'}\n");
+        assertThat(run.out().lines().findFirst())
+                .as(run.toString())
+                .contains(directory.resolve("n.yaml") + " is in order");
+        assertThat(run.out())
+                .contains("log.level: warn", "memory: 224MiB", "s3.endpoint: https://s3.example.org")
+                .doesNotContain("secret");
+        assertRefused(NODE + "log: {level: loud}\n", 4, "only error, warn, info, debug");
+        assertRefused(NODE + "log: {format: xml}\n", 4, "only text, json");
+    }
+
+    @Test
     void aHostNameWithAnUnderscoreIsRefused() throws IOException {
         assertRefused(NODE + "advertise: app_node_1:7001\n", 4, "underscore");
         assertThat(CommandRun.of("status", "--server", "app_node_1:7001").err()).contains("underscore");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.DaemonConfig;
+import io.quorate.cli.node.SettingsInForce;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.cli.yaml.ConfigException;
 import java.io.IOException;
@@ -79,6 +80,13 @@ class ConfigurationReferenceTest {
                 .filteredOn(row -> row.cell(1).isEmpty() || row.cell(3).isEmpty())
                 .as("rows of docs/configuration.md that lack a default or a meaning")
                 .isEmpty();
+    }
+
+    @Test
+    void theSettingsInForceShowEveryKey() throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("least.yaml"), "node: n1\nlisten: 127.0.0.1:7001\ndataDirectory: data\n");
+        assertThat(SettingsInForce.of(ConfigFile.read(file)).keySet()).hasSameElementsAs(keysIn(""));
     }
 
     @Test

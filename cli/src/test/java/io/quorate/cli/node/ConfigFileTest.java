@@ -172,7 +172,7 @@ class ConfigFileTest {
         String defaults = Files.readString(example)
                 .lines()
                 .map(line -> line.replaceFirst(
-                        "^# (preset|memory|diskReserve|drain|limits|checkpoint|  [a-zA-Z]+): ?", "$1: "))
+                        "^# (preset|memory|diskReserve|drain|log|limits|checkpoint|  [a-zA-Z]+): ?", "$1: "))
                 .filter(line ->
                         !line.matches("  (certificate|key|ca|mutual|allowAnybody|endpoint|region|peers|shards): .*"))
                 .reduce("", (a, b) -> a + "\n" + b);

@@ -33,6 +33,9 @@ final class MetricHelp {
             Map.entry(
                     "quorate_disk_free_bytes",
                     "Space that the node can still use on the data directory's file system."),
+            Map.entry(
+                    "quorate_heap_retained_ratio",
+                    "Share of the heap for old objects that its last collection left in use."),
             Map.entry("quorate_disk_reserve_bytes", "With less free space, the node rejects appends."),
             Map.entry("quorate_disk_fsync_seconds", "Duration of the health monitor's latest successful fsync."),
             Map.entry(

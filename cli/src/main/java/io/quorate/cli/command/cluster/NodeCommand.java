@@ -6,10 +6,12 @@ import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
+import io.quorate.cli.logging.LogSettings;
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.DaemonConfig;
 import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.node.SettingsInForce;
 import io.quorate.cli.node.StartCheck;
 import io.quorate.cli.plugin.ApplicationJarException;
 import io.quorate.cli.plugin.ApplicationJars;
@@ -29,6 +31,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -56,7 +59,7 @@ public final class NodeCommand implements Callable<Integer> {
     @Option(names = "--config", paramLabel = "FILE", required = true, description = "The node's YAML file.")
     private Path file;
 
-    @Option(names = "--check", description = "Only check the file, and say what is wrong with it.")
+    @Option(names = "--check", description = "Only check the file, and print its problems or the settings in force.")
     private boolean check;
 
     @Option(
@@ -72,7 +75,7 @@ public final class NodeCommand implements Callable<Integer> {
         if (check) {
             return report(config, findings);
         }
-        LogSetup.tellOfStates();
+        LogSetup.forNode(config.node(), config.log());
         if (endWithParent) {
             ParentWatch.haltWhenParentGone();
         }
@@ -80,8 +83,8 @@ public final class NodeCommand implements Callable<Integer> {
         CountDownLatch stopped = new CountDownLatch(1);
         try (NodeDaemon daemon = NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop, stopped), "stop"));
-            findings.problems().forEach(problem -> output.note("warning: " + problem.message()));
-            findings.warnings().forEach(warning -> output.note("warning: " + warning));
+            findings.problems().forEach(problem -> note(config, "warning: " + problem.message()));
+            findings.warnings().forEach(warning -> note(config, "warning: " + warning));
             ObjectNode started = describe(config)
                     .put("incarnation", daemon.node().identity().incarnation().toString())
                     .put("pid", ProcessHandle.current().pid());
@@ -116,11 +119,21 @@ public final class NodeCommand implements Callable<Integer> {
         DaemonConfig config = first.config();
         first.close();
         for (boolean again = true; again; ) {
-            output.note(
+            note(
+                    config,
                     "node " + config.node() + " restarts as an empty node; run 'quorate repair' in its older cluster");
             try (NodeDaemon daemon = NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
                 again = awaitRestart(daemon, stop);
             }
+        }
+    }
+
+    /** A JSON log must be all that is on standard error. */
+    private void note(DaemonConfig config, String text) {
+        if (config.log().format() == LogSettings.Format.JSON) {
+            LoggerFactory.getLogger(NodeCommand.class).warn("[{}] {}", config.node(), text);
+        } else {
+            output.note(text);
         }
     }
 
@@ -149,7 +162,10 @@ public final class NodeCommand implements Callable<Integer> {
         }
         findings.warnings().forEach(result.putArray("warnings")::add);
         findings.warnings().forEach(warning -> output.note("warning: " + warning));
-        output.print(result, file + " is in order");
+        SettingsInForce.of(config).forEach(result.putObject("settings")::put);
+        List<String> lines = new ArrayList<>(List.of(file + " is in order"));
+        SettingsInForce.lines(config).forEach(setting -> lines.add("  " + setting));
+        output.print(result, String.join(System.lineSeparator(), lines));
         return ExitCode.OK.status();
     }
 

@@ -1,0 +1,88 @@
+package io.quorate.cli.logging;
+
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.LayoutBase;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.ObjectWriter;
+import io.quorate.server.support.LogTemplate;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Writes an event as one line of JSON. The line is ASCII, so no reader finds a line separator in it. */
+final class JsonLayout extends LayoutBase<ILoggingEvent> {
+    private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    private static final int EVENT_WORDS = 6;
+
+    private final NodeId node;
+
+    JsonLayout(NodeId node) {
+        this.node = node;
+    }
+
+    @Override
+    public String doLayout(ILoggingEvent event) {
+        Optional<LogTemplate> template = LogTemplate.of(event.getLoggerName(), event.getMessage());
+        Map<String, String> fields = new LinkedHashMap<>();
+        fields.put("time", event.getInstant().truncatedTo(ChronoUnit.MILLIS).toString());
+        fields.put("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
+        fields.put("node", node.value());
+        template.flatMap(known -> shard(known, event.getArgumentArray()))
+                .ifPresent(shard -> fields.put("shard", shard));
+        fields.put("event", name(event, template));
+        fields.put("logger", event.getLoggerName());
+        fields.put("thread", event.getThreadName());
+        fields.put("message", event.getFormattedMessage());
+        if (event.getThrowableProxy() != null) {
+            fields.put("exception", event.getThrowableProxy().getClassName());
+            fields.put("stack", ThrowableProxyUtil.asString(event.getThrowableProxy()));
+        }
+        try {
+            return JSON.writeValueAsString(fields) + System.lineSeparator();
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("a map of texts cannot be written as JSON", e);
+        }
+    }
+
+    /** The prefix of a message names the node, the shard, or both with a slash between them. */
+    private Optional<String> shard(LogTemplate template, Object[] arguments) {
+        if (template.identities() == 0 || arguments == null || arguments.length < template.identities()) {
+            return Optional.empty();
+        }
+        Object last = arguments[template.identities() - 1];
+        if (last instanceof ShardId shard) {
+            return Optional.of(shard.value());
+        }
+        if (!(last instanceof String text) || template.identities() == 1 && text.equals(node.value())) {
+            return Optional.empty();
+        }
+        // The ids of peers have a dot, and addresses have a colon.
+        return Optional.of(text.substring(text.indexOf('/') + 1)).filter(name -> name.matches("[\\w-]+"));
+    }
+
+    /** An event without a marker is named after the first words of its format, which hold no argument. */
+    private static String name(ILoggingEvent event, Optional<LogTemplate> template) {
+        if (event.getMarkerList() != null && !event.getMarkerList().isEmpty()) {
+            return event.getMarkerList().get(0).getName();
+        }
+        if (event.getLoggerName().equals(LogSetup.AUDIT)) {
+            return "audit";
+        }
+        String words = template.stream()
+                .flatMap(known ->
+                        Stream.of(known.format().toLowerCase(Locale.ROOT).split("[^a-z]+")))
+                .filter(word -> !word.isEmpty())
+                .limit(EVENT_WORDS)
+                .collect(Collectors.joining("_"));
+        return words.isEmpty() ? "other" : words;
+    }
+}

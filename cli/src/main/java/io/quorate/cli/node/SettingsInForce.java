@@ -1,0 +1,106 @@
+package io.quorate.cli.node;
+
+import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import io.quorate.statemachine.raft.TlsFiles;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A node's settings with their defaults, under the keys of its file. It names the files of keys and tokens without reading them, and
+ * shows no credentials of a URL.
+ */
+public final class SettingsInForce {
+    private static final String NONE = "none";
+
+    private final Map<String, String> values = new LinkedHashMap<>();
+
+    private SettingsInForce() {}
+
+    /** Returns the values by their keys, such as {@code limits.entrySize}. */
+    public static Map<String, String> of(DaemonConfig config) {
+        SettingsInForce settings = new SettingsInForce();
+        settings.addPlaces(config);
+        settings.addTuning(config);
+        settings.addSecurity(config);
+        return Collections.unmodifiableMap(settings.values);
+    }
+
+    /** Returns a line for each key. */
+    public static List<String> lines(DaemonConfig config) {
+        return of(config).entrySet().stream()
+                .map(setting -> setting.getKey() + ": " + setting.getValue())
+                .toList();
+    }
+
+    private void addPlaces(DaemonConfig config) {
+        put("node", config.node());
+        put("listen", config.listen());
+        put("advertise", config.advertise());
+        put("http", config.http());
+        put("httpHosts", config.httpHosts());
+        put("probes", config.probes());
+        put("seeds", config.seeds());
+        put("dataDirectory", config.dataDirectory());
+        put("applications", config.applications());
+        put("bootstrap.peers", config.bootstrap().map(BootstrapPlan::peers));
+        put("bootstrap.shards", config.bootstrap().map(plan -> plan.shards().stream()
+                .map(shard -> shard.name() + " (" + shard.application() + ", "
+                        + shard.engine().engine() + ")")
+                .toList()));
+        put(
+                "backupPlaces",
+                config.backupPlaces().stream()
+                        .map(SettingsInForce::withoutCredentials)
+                        .toList());
+        put("s3.endpoint", config.s3().endpoint().map(url -> withoutCredentials(url.toString())));
+        put("s3.region", Optional.of(config.s3().region()).filter(region -> !region.isEmpty()));
+    }
+
+    private void addTuning(DaemonConfig config) {
+        put("log.level", config.log().level());
+        put("log.format", config.log().format());
+        put("metrics", config.metrics().name().toLowerCase(Locale.ROOT));
+        put("preset", config.preset());
+        put("membership", config.membership().name().toLowerCase(Locale.ROOT));
+        put("memory", SizeText.format(config.memoryBytes()));
+        put("diskReserve", SizeText.format(config.diskReserveBytes()));
+        put("directIo", config.directIo());
+        put("frames", config.frames());
+        put("sendDelay", DurationText.format(config.sendDelay()));
+        put("drain", DurationText.format(config.drain()));
+        put("promoteStandbysAfter", config.promoteStandbysAfter().map(DurationText::format));
+        put("limits.entrySize", SizeText.format(config.limits().entryBytes()));
+        put("limits.queueEntries", config.limits().queueEntries());
+        put("limits.queueSize", SizeText.format(config.limits().queueBytes()));
+        put("checkpoint.interval", DurationText.format(config.checkpoints().interval()));
+        put("checkpoint.logSize", SizeText.format(config.checkpoints().logBytes()));
+    }
+
+    private void addSecurity(DaemonConfig config) {
+        put("tls.certificate", config.tls().map(TlsFiles::certificate));
+        put("tls.key", config.tls().map(TlsFiles::privateKey));
+        put("tls.ca", config.tls().map(TlsFiles::trusted));
+        put("tls.mutual", config.tls().map(TlsFiles::mutual));
+        put("tls.allowAnybody", config.allowAnybody());
+        put("accessFile", config.accessFile());
+        put("shippingKey", config.shippingKey());
+        put("archiveKey", config.archiveKey());
+    }
+
+    private void put(String key, Object value) {
+        values.put(
+                key,
+                value instanceof Optional<?> optional
+                        ? optional.map(Object::toString).orElse(NONE)
+                        : value.toString());
+    }
+
+    /** Removes the user information, the query and the fragment of a URL. A password may hold any character, even a slash. */
+    static String withoutCredentials(String place) {
+        return place.contains("://") ? place.replaceFirst("(?s)://.*@", "://").replaceFirst("(?s)[?#].*", "") : place;
+    }
+}

@@ -1,0 +1,90 @@
+package io.quorate.cli.logging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.spi.FilterReply;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.server.support.LogLevel;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletionException;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.junit.jupiter.api.Test;
+
+class NodeLogTest {
+    private static final String OURS = "io.quorate.statemachine.Replica";
+    private static final String SENDER = "org.apache.ratis.grpc.server.GrpcLogAppender";
+    private static final String FORGERY = "x\"}\n2026-01-01 ERROR forged\r" + (char) 0x2028 + (char) 0x85 + "end";
+
+    private final LoggerContext context = new LoggerContext();
+
+    private LoggingEvent event(String logger, Level level, Throwable failure, String format, Object... arguments) {
+        return new LoggingEvent("test", context.getLogger(logger), level, format, failure, arguments);
+    }
+
+    private JsonNode json(String format, Object... arguments) throws IOException {
+        return new ObjectMapper()
+                .readTree(new JsonLayout(new NodeId("n1")).doLayout(event(OURS, Level.INFO, null, format, arguments)));
+    }
+
+    @Test
+    void jsonHasTheNodeTheShardAndTheEvent() throws IOException {
+        JsonNode line = json("[{}] opened at lsn {}", "n1.d2d313146fa15646/orders", 5);
+        assertThat(List.of("node", "shard", "event", "level"))
+                .map(field -> line.path(field).asText())
+                .containsExactly("n1", "orders", "opened_at_lsn", "info");
+        assertThat(json("[{}/{}] x", new NodeId("n1"), new ShardId("n1"))
+                        .path("shard")
+                        .asText())
+                .isEqualTo("n1");
+        assertThat(json("[{}] x", "orders").path("shard").asText()).isEqualTo("orders");
+        for (Object node : List.of(new NodeId("n1"), "n1", "n1.d2d313146fa15646", "host:7001")) {
+            assertThat(json("[{}] x", node).has("shard")).as("%s", node).isFalse();
+        }
+    }
+
+    @Test
+    void quotedTextCannotForgeALine() throws IOException {
+        LoggingEvent event = event(OURS, Level.WARN, new IOException(FORGERY), "cannot read {}", FORGERY);
+        String json = new JsonLayout(new NodeId("n1")).doLayout(event);
+        assertThat(json.split("\\R")).hasSize(1);
+        assertThat(new ObjectMapper().readTree(json).path("message").asText()).endsWith(FORGERY);
+        assertThat(LogSetup.text(context, "%ex").doLayout(event).split("\\R"))
+                .filteredOn(line -> !line.startsWith("  "))
+                .hasSize(1);
+    }
+
+    @Test
+    void onlyRatisWarningsAboutALostPeerAreDroppedAndDebugShowsThem() {
+        PeerNoiseFilter filter = new PeerNoiseFilter(() -> false);
+        Throwable lost = new CompletionException(Status.UNAVAILABLE.asRuntimeException());
+        for (LoggingEvent noise : List.of(event(SENDER, Level.WARN, null, "a"), event(SENDER, Level.WARN, lost, "a"))) {
+            assertThat(filter.decide(noise)).isEqualTo(FilterReply.DENY);
+            assertThat(new PeerNoiseFilter(() -> true).decide(noise)).isEqualTo(FilterReply.NEUTRAL);
+        }
+        assertThat(List.of(
+                        event(SENDER, Level.WARN, new IOException("UNAVAILABLE"), "a"),
+                        event(SENDER, Level.WARN, Status.INTERNAL.asRuntimeException(), "a"),
+                        event(SENDER, Level.ERROR, null, "a"),
+                        event("org.apache.ratis.server.raftlog.RaftLog", Level.WARN, lost, "a")))
+                .map(filter::decide)
+                .containsOnly(FilterReply.NEUTRAL);
+    }
+
+    @Test
+    void noLevelSilencesTheAuditLogOrShowsTheDetailsOfLibraries() {
+        ProcessLog log = new ProcessLog(context);
+        for (LogLevel level : LogLevel.values()) {
+            log.setLevel(level);
+            assertThat(log.level()).isEqualTo(level);
+            assertThat(context.getLogger(LogSetup.AUDIT).isInfoEnabled()).isTrue();
+            assertThat(context.getLogger(SENDER).isInfoEnabled()).isFalse();
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.quorate.server.support;
+
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.ReplicaProblem;
+import io.quorate.wal.log.VersionRange;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The fields of a status that a bundle holds, as lines of JSON. Messages, routes, conflict policies and the places of archives are
+ * not among them, because they may quote keys, values or credentials.
+ */
+final class BundleStatus {
+    record NodeLine(
+            PeerId peer,
+            String address,
+            Optional<ClusterId> cluster,
+            Optional<String> release,
+            Optional<String> commit,
+            Optional<VersionRange> featureLevels,
+            boolean serves,
+            Set<String> unopened,
+            Set<String> damaged) {}
+
+    record ReplicaLine(
+            ShardId shard,
+            String application,
+            String consensus,
+            Generation generation,
+            Optional<PeerId> leader,
+            long epoch,
+            long appliedLsn,
+            long appliedIndex,
+            long committedIndex,
+            Optional<ReplicaProblem.Kind> problem,
+            boolean catchingUp,
+            boolean standby,
+            Optional<Boolean> fenced,
+            List<Peer> peers,
+            List<SlotLine> slots) {}
+
+    record SlotLine(String name, String condition, long confirmed, long lagEntries, long heldBytes) {}
+
+    record HealthLine(NodeId observed, Optional<ShardId> shard, String state, String cause, long forMillis) {}
+
+    record FindingLine(String code, String severity, String node, String shard, String nextStep) {}
+
+    private BundleStatus() {}
+
+    static List<String> of(NodeStatus node) {
+        List<Record> lines = new ArrayList<>();
+        lines.add(new NodeLine(
+                node.peer(),
+                node.address(),
+                node.cluster(),
+                node.release(),
+                node.commit(),
+                node.featureLevels(),
+                node.outOfService().isEmpty(),
+                node.unopened().keySet(),
+                node.damaged().keySet()));
+        node.health().ifPresent(monitor -> Stream.concat(monitor.nodes().stream(), monitor.replicas().stream())
+                .forEach(seen -> lines.add(
+                        new HealthLine(seen.node(), seen.shard(), seen.state(), seen.cause(), seen.forMillis()))));
+        node.shards().forEach(replica -> lines.add(line(replica)));
+        return json(lines);
+    }
+
+    private static ReplicaLine line(ReplicaStatus replica) {
+        return new ReplicaLine(
+                replica.shard(),
+                replica.application(),
+                replica.consensus(),
+                replica.generation(),
+                replica.leader(),
+                replica.epoch(),
+                replica.appliedLsn(),
+                replica.appliedIndex(),
+                replica.committedIndex(),
+                replica.classifiedProblem().map(ReplicaProblem::kind),
+                replica.catchingUp(),
+                replica.isStandby(),
+                replica.fenced(),
+                replica.peers(),
+                replica.slots().stream()
+                        .map(slot -> new SlotLine(
+                                slot.name(), slot.condition(), slot.confirmed(), slot.lagEntries(), slot.heldBytes()))
+                        .toList());
+    }
+
+    static List<String> findings(ClusterStatus status) {
+        return json(status.findings().stream()
+                .map(found -> new FindingLine(
+                        found.code().toString(),
+                        found.code().severity.toString(),
+                        found.node(),
+                        found.shard(),
+                        found.code().nextStep))
+                .toList());
+    }
+
+    private static List<String> json(List<? extends Record> lines) {
+        return lines.stream().map(line -> AdminJson.write(line).toString()).toList();
+    }
+}
