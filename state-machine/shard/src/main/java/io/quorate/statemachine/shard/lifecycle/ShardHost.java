@@ -113,14 +113,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 executors.threads());
         this.preloads = new PreloadTable(settings, directory, disk);
         RecoveryFile recovery = new RecoveryFile(directory.recovery());
-        this.lives = new ShardLives(
-                settings,
-                directory,
-                engines,
-                this::checkNotRefused,
-                preloads,
-                new LastCopies(settings, directory, this::contacts),
-                this::serve);
+        LastCopies copies = new LastCopies(settings, directory, this::contacts);
+        this.lives = new ShardLives(settings, directory, engines, this::checkNotRefused, preloads, copies, this::serve);
         this.space = new HostSpace(settings.self(), directory, disk, lives.served());
         this.authority = new NodeAuthority(resources, lives, recovery, this::addressExchange, this::handedOver);
         this.checks = new ReplicaChecks(resources, lives);
