@@ -130,6 +130,7 @@ final class OperationApi {
         RejoinOptions options =
                 new RejoinOptions(shard, Optional.empty(), request.dropFiles(), Optional.ofNullable(request.version()));
         return accepted(cluster.change(call, admin -> OperationsAdmin.of(admin).startRejoin(options, note -> {})));
+    }
 
     static HttpReply replace(ClusterGateway cluster, HttpCall call) {
         NewReplacement request = ApiJson.read(call, NewReplacement.class);
