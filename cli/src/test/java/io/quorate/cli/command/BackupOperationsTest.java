@@ -236,14 +236,14 @@ class BackupOperationsTest {
         cluster.run("kv put a k newer");
 
         assertThat(operations.abort(id, line -> {}).result().orElseThrow().message())
-                .contains("keeps the shards [a]");
+                .contains("keeps the shards [a, b]");
         cluster.start(2);
         await().atMost(TIMEOUT)
                 .until(() -> NodeModules.calls(admin)
                         .shards(NodeModules.calls(admin).deadline())
                         .stream()
-                        .noneMatch(record -> shards.subList(1, 3)
-                                .contains(record.descriptor().shard())));
+                        .noneMatch(record ->
+                                shards.get(2).equals(record.descriptor().shard())));
         cluster.run(restore);
         assertThat(Stream.of("a", "b", "c").map(shard -> cluster.run("kv get " + shard + " k")))
                 .containsExactly("newer", "saved", "saved");

@@ -56,7 +56,7 @@ final class BackupRestore {
         RestoreTarget target = new RestoreTarget(calls.nodes(calls.deadline()));
         ClusterSettings settings = new ClusterSettings(admin, backup.manifest(), report);
         boolean withSettings = scope.shards().isEmpty() && !marks.containsKey(ShardId.METADATA);
-        if (withSettings && marks.isEmpty()) {
+        if (withSettings && marks.keySet().stream().noneMatch(existing::containsKey)) {
             settings.checkRoutes(existing.keySet());
         }
         List<RestoredShard> shards = new ArrayList<>();
@@ -180,8 +180,8 @@ final class BackupRestore {
     }
 
     /**
-     * Each shard elects its leader while the next ones are loaded. {@link RestoreAbort} relies on this: none is promoted before all are
-     * loaded. Gossip shards come last, because they take writes as soon as they are loaded.
+     * Each shard elects its leader while the next ones are loaded, and none is promoted before all are loaded. Gossip shards come
+     * last, because they take writes as soon as they are loaded.
      */
     private List<Step> stateSteps(List<RestoredShard> shards) {
         List<Step> steps = new ArrayList<>();

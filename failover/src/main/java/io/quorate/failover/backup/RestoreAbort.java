@@ -7,11 +7,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
-import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
-import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
-import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.util.HashMap;
 import java.util.List;
@@ -23,8 +19,8 @@ import java.util.stream.Collectors;
 /**
  * Ends a restore, and removes those of its shards that cannot have taken a write.
  *
- * <p>A shard that awaits its state is removed by a compare-and-set. While one shard is missing, no runner gets as far as a promotion, so
- * the standbys that hold only the backup's state can be removed as well. All other shards stay.
+ * <p>A shard that awaits its state is removed by a compare-and-set. A loaded one stays, because an operator can promote it
+ * while its removal is on its way.
  */
 final class RestoreAbort {
     private final ClusterCalls calls;
@@ -50,10 +46,6 @@ final class RestoreAbort {
             return new Survey(chosen, marks, records);
         }
 
-        private boolean isPlanned(ShardId shard) {
-            return !marks.containsKey(shard) || marks.get(shard).stage() == Stage.PLANNED;
-        }
-
         List<ShardId> created() {
             return chosen.stream().filter(records::containsKey).toList();
         }
@@ -63,17 +55,6 @@ final class RestoreAbort {
                     .filter(shard -> records.get(shard).awaitsState())
                     .findFirst()
                     .map(marks::get);
-        }
-
-        /** Returns the ordered shards that are loaded, and that no runner can promote any more. */
-        List<ShardRecord> stranded() {
-            boolean fenced = chosen.stream().anyMatch(shard -> isPlanned(shard) && !records.containsKey(shard));
-            return created().stream()
-                    .filter(shard -> fenced && isPlanned(shard))
-                    .map(records::get)
-                    .filter(record -> record.firstState().isPresent()
-                            && !record.descriptor().consensus().isMultiMaster())
-                    .toList();
         }
     }
 
@@ -95,24 +76,10 @@ final class RestoreAbort {
                     "removing shard " + unloaded.get().shard(),
                     () -> calls.onMetadata(BackupOps.DISCARD, unloaded.get()));
         }
-        for (ShardRecord record : survey.stranded()) {
-            if (isUntouched(record)) {
-                ShardDescriptor shard = record.descriptor();
-                ShardOps.Name name = new ShardOps.Name(shard.shard().value(), Optional.of(shard.groupId()));
-                return new NextStep.Act<>(
-                        "removing shard " + shard.shard(), () -> calls.onMetadata(ShardOps.REMOVE, name));
-            }
-        }
         return new NextStep.Undone<>(
                 survey.created().isEmpty()
                         ? "no shard of the restore is left"
                         : "the restore has stopped, and keeps the shards " + survey.created()
                                 + ", which may have taken writes; repeat it to finish them, or remove them");
-    }
-
-    /** An operator may have promoted the shard. The fingerprint of its first state begins with that state's LSN. */
-    private boolean isUntouched(ShardRecord record) {
-        ReplicaStatus leader = calls.awaitReadyLeader(record.descriptor().shard(), calls.deadline());
-        return leader.isStandby() && record.firstState().orElseThrow().startsWith(leader.appliedLsn() + "/");
     }
 }

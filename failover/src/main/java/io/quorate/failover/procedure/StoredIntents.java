@@ -90,8 +90,12 @@ final class StoredIntents {
                         "the cluster has no operation '" + id + "'; see 'quorate operations list'"));
     }
 
-    /** @throws AdminException {@code CONFLICT} if the intent was changed meanwhile */
-    Intent update(String id, UnaryOperator<Intent> change) {
+    /**
+     * Excludes {@link #add}, so that a new intent either sees a lock that a memo takes, or is stored before it.
+     *
+     * @throws AdminException {@code CONFLICT} if the intent was changed meanwhile
+     */
+    synchronized Intent update(String id, UnaryOperator<Intent> change) {
         MetadataShard metadata = node.requireLedMetadata();
         ObjectNode stored = document(metadata, id);
         Intent before = Intent.read(stored);

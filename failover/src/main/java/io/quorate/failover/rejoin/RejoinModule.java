@@ -8,13 +8,17 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -32,6 +36,7 @@ public final class RejoinModule implements NodeModule {
     public static final AdminOperation<End, Empty> END = AdminOperation.change("rejoin.end", End.class, Empty.class);
 
     private static final String PREFIX = "rejoin/";
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
 
     /** A shard's plan, if its rejoin is unfinished. */
     public record Stored(Optional<RejoinPlan> plan) {}
@@ -45,7 +50,7 @@ public final class RejoinModule implements NodeModule {
                 PLAN,
                 request -> new Stored(
                         node.requireLedMetadata().get(PREFIX + request.shard()).map(RejoinModule::decode)));
-        node.serve(BEGIN, plan -> begin(node.requireLedMetadata(), plan));
+        node.serve(BEGIN, plan -> begin(node, plan));
         node.serve(END, request -> end(node.requireLedMetadata(), request));
         node.addFindingsToStatus(() -> node.shards()
                 .find(MetadataShard.ID)
@@ -63,7 +68,8 @@ public final class RejoinModule implements NodeModule {
         return AdminJson.read(json, RejoinPlan.class);
     }
 
-    private static RejoinPlan begin(MetadataShard metadata, RejoinPlan plan) {
+    private static RejoinPlan begin(ModuleContext node, RejoinPlan plan) {
+        MetadataShard metadata = node.requireLedMetadata();
         if (plan.shard().equals(MetadataShard.ID)) {
             throw new AdminException("REFUSED", "the metadata shard cannot be removed");
         }
@@ -83,11 +89,22 @@ public final class RejoinModule implements NodeModule {
                         && found.descriptor().groupId().equals(group))
                 .orElseThrow(() -> new AdminException(
                         "CHANGED", "another command has removed, split or recreated shard " + plan.shard()));
+        requireStandby(node, plan.shard());
         ShardRecord removing = record.with(ShardInfo.State.REMOVING, Set.of());
         metadata.replaceAll(List.of(
                 new MetadataShard.Change(key, stored, Optional.of(AdminJson.write(plan))),
                 new MetadataShard.Change(record.key(), listed, Optional.of(removing.write()))));
         return plan;
+    }
+
+    /** The call may come from a deposed runner, long after its own check, and an operator may have promoted the shard since. */
+    private static void requireStandby(ModuleContext node, ShardId shard) {
+        try (ClusterAdmin admin = NodeModules.admin(node, LEADER_TIMEOUT, line -> {})) {
+            ClusterCalls calls = NodeModules.calls(admin);
+            if (!calls.awaitReadyLeader(shard, calls.deadline()).isStandby()) {
+                throw new AdminException("CHANGED", "another command has promoted shard " + shard);
+            }
+        }
     }
 
     private static Empty end(MetadataShard metadata, End request) {

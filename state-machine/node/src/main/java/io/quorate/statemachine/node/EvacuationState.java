@@ -20,7 +20,7 @@ import java.util.stream.Stream;
  *
  * @param chunkUse the node's setting before the evacuation; present once its checks have passed
  * @param begun the moves that may have changed a shard's members and have not finished, oldest first
- * @param locks the shard of the move that began last, until that move has finished
+ * @param locks the shards of those moves
  */
 public record EvacuationState(
         Optional<ChunkUse> chunkUse,
@@ -114,24 +114,25 @@ public record EvacuationState(
     }
 
     EvacuationState beginning(Begun move) {
-        return with(plus(begun, move), List.of(lockOf(move.move().shard())), moves);
+        return with(plus(begun, move), moves);
     }
 
     EvacuationState dropping(ShardId shard) {
         return with(
-                begun.stream().filter(it -> !it.move().shard().equals(shard)).toList(), List.of(), moves);
+                begun.stream().filter(it -> !it.move().shard().equals(shard)).toList(), moves);
     }
 
     EvacuationState finishing(Move move) {
-        return with(dropping(move.shard()).begun, List.of(), plus(moves, move));
+        return with(dropping(move.shard()).begun, plus(moves, move));
     }
 
     EvacuationState withChunks(ShardId shard, long bytes) {
         List<ShardId> shards = chunkShards.contains(shard) ? chunkShards : plus(chunkShards, shard);
-        return new EvacuationState(chunkUse, newcomer, begun, List.of(), moves, shards, chunkBytes + bytes);
+        return new EvacuationState(chunkUse, newcomer, begun, locks, moves, shards, chunkBytes + bytes);
     }
 
-    private EvacuationState with(List<Begun> open, List<String> held, List<Move> finished) {
+    private EvacuationState with(List<Begun> open, List<Move> finished) {
+        List<String> held = open.stream().map(it -> lockOf(it.move().shard())).toList();
         return new EvacuationState(chunkUse, newcomer, open, held, finished, chunkShards, chunkBytes);
     }
 

@@ -195,15 +195,25 @@ public final class EvacuationSteps {
                 .orElseThrow();
         if (order.dryRun()) {
             attempt("shard " + shard, () -> moveOf(replica)).ifPresent(move -> record(state.finishing(move)));
-        } else if (survey.answers(node) && users.apply(shard).isPresent()) {
+        } else if (isInUse(shard)) {
             awaitOthers(shard);
         } else {
             attempt("shard " + shard, () -> new Begun(moveOf(replica), admin.members(shard)))
                     .ifPresent(begun -> {
                         record(state.beginning(begun));
-                        chosenHere.add(shard);
+                        // Another operation may have been admitted before the lock was stored.
+                        if (isInUse(shard)) {
+                            record(state.dropping(shard));
+                            awaitOthers(shard);
+                        } else {
+                            chosenHere.add(shard);
+                        }
                     });
         }
+    }
+
+    private boolean isInUse(ShardId shard) {
+        return survey.answers(node) && users.apply(shard).isPresent();
     }
 
     /** The other operation may have changed the members, or have replaced the shard by others. */
@@ -316,11 +326,17 @@ public final class EvacuationSteps {
     /**
      * Returns the next step of an abort, or nothing at its end. Finished moves stay. Each begun one is withdrawn or finished.
      *
-     * @throws AdminException {@code REFUSED} if the node has been removed
+     * @throws AdminException {@code REFUSED} if the node has been removed, or if its removal may have been sent
+     *
      */
     public Optional<Runnable> nextOfAbort() {
         if (removed) {
             throw new AdminException("REFUSED", "node " + node + " has been removed, and that cannot be undone");
+        }
+        boolean emptied = state.chunkUse().isPresent() && state.begun().isEmpty() && replicas.isEmpty();
+        if (newcomer.isPresent() && !keepsName() && (emptied || tried.contains(Step.of(Kind.REMOVE_NODE)))) {
+            throw new AdminException(
+                    "REFUSED", "all shards have left node " + node + ", and its removal may be under way");
         }
         for (Begun begun : state.begun()) {
             Step step = new Step(Kind.MOVE, begun.move().shard());

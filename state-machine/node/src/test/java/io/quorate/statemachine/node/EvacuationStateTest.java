@@ -87,6 +87,16 @@ class EvacuationStateTest {
     }
 
     @Test
+    void aFailedMoveKeepsItsLockWhileOthersBeginAndFinish() {
+        Move first = MOVE.move();
+        Move next = new Move(new ShardId("c"), first.role(), first.target(), first.address());
+        EvacuationState both = MOVING.beginning(new EvacuationState.Begun(next, MOVE.before()));
+
+        assertThat(both.locks()).containsExactly("shard b", "shard c");
+        assertThat(both.finishing(next).withChunks(B, 1).locks()).containsExactly("shard b");
+    }
+
+    @Test
     void anAbortNeverRemovesAVoterOrLeavesAPlaceEmpty() {
         ShardMembers observing = BEFORE.with(voter(4).withRole(Role.OBSERVER));
 
