@@ -20,6 +20,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
@@ -36,6 +37,8 @@ import java.util.function.Supplier;
 final class PeerAdmission {
     /** Who is behind by no more has caught up. */
     private static final long CLOSE_ENTRIES = 100;
+
+    private static final int MAX_REOPENINGS = 5;
 
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Backoff REST_SECONDS = new Backoff(1, 16);
@@ -57,6 +60,10 @@ final class PeerAdmission {
 
         /** What the peer last said is wrong with it, as the end of a message; empty if nothing. */
         private String problem = "";
+
+        private boolean closed;
+
+        private int reopenings;
 
         Approach(ShardId shard, Peer peer) {
             this.shard = shard;
@@ -80,6 +87,11 @@ final class PeerAdmission {
             }
             problem =
                     status.get().problem().map(text -> "; it reports: " + text).orElse("");
+            closed = status.get()
+                    .classifiedProblem()
+                    .filter(reported -> reported.kind() == ReplicaProblem.Kind.CLOSED
+                            || reported.kind() == ReplicaProblem.Kind.FAILED)
+                    .isPresent();
             long applied = status.get().appliedIndex();
             long received = status.get().receivedBytes();
             // The leader was asked first, so the peer may have applied more by now.
@@ -184,11 +196,27 @@ final class PeerAdmission {
                 shard, told, peer, descriptor.consensus(), AdminProtocol.MOST_TIMEOUT.toMillis(), expected);
         String address = leader.address();
         try {
-            return calls.watched(
-                    () -> calls.call(address, MemberOps.PUT, request, AdminProtocol.MOST_TIMEOUT),
-                    () -> approach.watch(address));
+            return calls.watched(() -> calls.call(address, MemberOps.PUT, request, AdminProtocol.MOST_TIMEOUT), () -> {
+                approach.watch(address);
+                if (approach.closed && approach.reopenings++ < MAX_REOPENINGS) {
+                    approach.closed = false;
+                    reopen(descriptor, peer);
+                }
+            });
         } catch (AdminException e) {
             throw MemberCondition.retried(e);
+        }
+    }
+
+    /**
+     * A former voter that missed its removal asks for votes as soon as it is opened, and Ratis then tells it to close. That stops once
+     * the leader has begun to add it, so it is opened again. Its node leaves it closed if it has failed for another reason.
+     */
+    private void reopen(ShardDescriptor shard, Peer peer) {
+        try {
+            open(shard.forJoining(peer), peer.id(), peer.address(), calls.deadline());
+        } catch (AdminException e) {
+            progress.accept(peer.id().node() + " cannot open shard " + shard.shard() + " again: " + e.getMessage());
         }
     }
 
