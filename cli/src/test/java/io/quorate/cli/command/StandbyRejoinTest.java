@@ -13,6 +13,7 @@ import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Submission;
 import io.quorate.failover.rejoin.RejoinListener;
+import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.failover.rejoin.RejoinOptions;
 import io.quorate.failover.rejoin.RejoinPreparation;
 import io.quorate.failover.rejoin.RejoinReport;
@@ -20,6 +21,7 @@ import io.quorate.failover.rejoin.RejoinRequest;
 import io.quorate.failover.rejoin.StandbyRejoin;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -269,6 +271,10 @@ class StandbyRejoinTest {
                 line -> {});
         assertThat(late.problem().orElseThrow().message()).contains("took entries while");
         assertThat(late.problem().orElseThrow().changed()).isFalse();
+        RejoinModule.Begin delayed = new RejoinModule.Begin(
+                confirmed.plan().orElseThrow(), confirmed.confirmed().orElseThrow());
+        assertThatThrownBy(() -> NodeModules.calls(admin).onMetadata(RejoinModule.BEGIN, delayed))
+                .hasMessageContaining("took entries while");
         assertThat(nodes.run("kv get promoted unshipped" + AT_A)).isEqualTo("acknowledged");
     }
 }

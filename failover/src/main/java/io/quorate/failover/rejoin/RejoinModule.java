@@ -8,7 +8,6 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
@@ -30,13 +29,16 @@ public final class RejoinModule implements NodeModule {
             AdminOperation.read("rejoin.plan", LogOps.Of.class, Stored.class, AdminOperation.Access.OPERATOR);
 
     /** Stores a plan and begins the removal of its shard, in one transaction. It answers with the first plan for that shard. */
-    public static final AdminOperation<RejoinPlan, RejoinPlan> BEGIN =
-            AdminOperation.change("rejoin.begin", RejoinPlan.class, RejoinPlan.class);
+    public static final AdminOperation<Begin, RejoinPlan> BEGIN =
+            AdminOperation.change("rejoin.begin", Begin.class, RejoinPlan.class);
 
     public static final AdminOperation<End, Empty> END = AdminOperation.change("rejoin.end", End.class, Empty.class);
 
     private static final String PREFIX = "rejoin/";
     private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** @param confirmed the log that was saved */
+    public record Begin(RejoinPlan plan, FencedLog confirmed) {}
 
     /** A shard's plan, if its rejoin is unfinished. */
     public record Stored(Optional<RejoinPlan> plan) {}
@@ -50,7 +52,7 @@ public final class RejoinModule implements NodeModule {
                 PLAN,
                 request -> new Stored(
                         node.requireLedMetadata().get(PREFIX + request.shard()).map(RejoinModule::decode)));
-        node.serve(BEGIN, plan -> begin(node, plan));
+        node.serve(BEGIN, request -> begin(node, request));
         node.serve(END, request -> end(node.requireLedMetadata(), request));
         node.addFindingsToStatus(() -> node.shards()
                 .find(MetadataShard.ID)
@@ -68,7 +70,8 @@ public final class RejoinModule implements NodeModule {
         return AdminJson.read(json, RejoinPlan.class);
     }
 
-    private static RejoinPlan begin(ModuleContext node, RejoinPlan plan) {
+    private static RejoinPlan begin(ModuleContext node, Begin request) {
+        RejoinPlan plan = request.plan();
         MetadataShard metadata = node.requireLedMetadata();
         if (plan.shard().equals(MetadataShard.ID)) {
             throw new AdminException("REFUSED", "the metadata shard cannot be removed");
@@ -89,7 +92,7 @@ public final class RejoinModule implements NodeModule {
                         && found.descriptor().groupId().equals(group))
                 .orElseThrow(() -> new AdminException(
                         "CHANGED", "another command has removed, split or recreated shard " + plan.shard()));
-        requireStandby(node, plan.shard());
+        requireAsConfirmed(node, request);
         ShardRecord removing = record.with(ShardInfo.State.REMOVING, Set.of());
         metadata.replaceAll(List.of(
                 new MetadataShard.Change(key, stored, Optional.of(AdminJson.write(plan))),
@@ -98,12 +101,14 @@ public final class RejoinModule implements NodeModule {
     }
 
     /** The call may come from a deposed runner, long after its own check, and an operator may have promoted the shard since. */
-    private static void requireStandby(ModuleContext node, ShardId shard) {
+    private static void requireAsConfirmed(ModuleContext node, Begin request) {
         try (ClusterAdmin admin = NodeModules.admin(node, LEADER_TIMEOUT, line -> {})) {
-            ClusterCalls calls = NodeModules.calls(admin);
-            if (!calls.awaitReadyLeader(shard, calls.deadline()).isStandby()) {
-                throw new AdminException("CHANGED", "another command has promoted shard " + shard);
-            }
+            RejoinPlan plan = request.plan();
+            request.confirmed()
+                    .requireUnchanged(
+                            admin.typed().leader(plan.shard()), plan.saved().place());
+        } catch (RejoinException e) {
+            throw e.asAdminException();
         }
     }
 

@@ -184,7 +184,9 @@ public final class StandbyRejoin implements Procedure<Result> {
     private void remove(RejoinPlan plan) {
         memo.write(new Removing(true));
         requireAsConfirmed(plan);
-        Optional<RejoinPlan> stored = cluster.ifSupported(RejoinModule.BEGIN, plan);
+        Optional<RejoinPlan> stored = cluster.ifSupported(
+                RejoinModule.BEGIN,
+                new RejoinModule.Begin(plan, request.confirmed().orElseThrow()));
         if (stored.isEmpty()) {
             warnings.accept(
                     "the leader of meta cannot record this rejoin; if it is interrupted, run 'quorate standby create "
