@@ -2,8 +2,6 @@ package io.quorate.failover.backup;
 
 import io.quorate.failover.procedure.CallerRun;
 import io.quorate.failover.procedure.IntentRules;
-import io.quorate.failover.procedure.OperationClient;
-import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
@@ -24,7 +22,6 @@ import java.util.function.Supplier;
  */
 public final class BackupJob {
     private static final Set<String> OBSTACLES = Set.of("REFUSED", "UNSUPPORTED", PlaceOps.UNKNOWN_BACKUP);
-    private static final int MAX_WAITS = 20;
 
     /** Submits an operation and follows it. */
     public interface Submitter {
@@ -62,31 +59,16 @@ public final class BackupJob {
         this.report = backups.report();
     }
 
-    /** Waits for another backup to the same place, unless it is detached. */
+    /** Beside another backup to the same place, it runs in this process and is not listed, unless it is detached. */
     public Optional<BackupResult> create() {
-        for (int waits = 0; ; waits++) {
-            BackupKind.Arguments arguments = new BackupKind.Arguments(place, UUID.randomUUID());
-            try {
-                return create(arguments);
-            } catch (AdminException e) {
-                if (detached
-                        || !e.error().equals(IntentRules.CONFLICTING)
-                        || waits == MAX_WAITS
-                        || !awaitOther(arguments)) {
-                    throw e;
-                }
+        try {
+            return create(new BackupKind.Arguments(place, UUID.randomUUID()));
+        } catch (AdminException e) {
+            if (detached || !e.error().equals(IntentRules.CONFLICTING)) {
+                throw e;
             }
+            return Optional.of(backups.create(admin, report));
         }
-    }
-
-    private boolean awaitOther(BackupKind.Arguments arguments) {
-        return cluster.runningBeside(arguments)
-                .map(other -> {
-                    report.progress("waiting for operation " + other.id() + ", which writes to the same place");
-                    OperationStatus last = new OperationClient(admin).awaitEnd(other, line -> {});
-                    return last.hasEnded() || last.caller().isPresent();
-                })
-                .orElse(true);
     }
 
     private Optional<BackupResult> create(BackupKind.Arguments arguments) {

@@ -97,7 +97,7 @@ public final class ClusterPlaces {
     }
 
     /** Returns the backup that is being written to the same place. */
-    Optional<OperationStatus> runningBeside(BackupKind.Arguments arguments) {
+    private Optional<OperationStatus> runningBeside(BackupKind.Arguments arguments) {
         return new OperationClient(admin)
                 .list().stream()
                         .filter(other -> !other.hasEnded()
