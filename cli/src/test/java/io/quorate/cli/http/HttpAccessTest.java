@@ -226,7 +226,7 @@ class HttpAccessTest {
             } else {
                 assertThat(answer.status())
                         .as("%s %s as %s: %s", row[1], path, rank, answer.text())
-                        .isIn(200, 302, 400, 404, 409);
+                        .isIn(200, 202, 302, 400, 404, 409);
             }
         });
     }

@@ -410,8 +410,9 @@ class HttpApiTest {
     }
 
     @Test
-    void theClusterRunsARepairAndChecksTheChangesOfNodes() {
+    void theClusterRepairsMovesNodesAndRejoins(@TempDir Path directory) throws IOException {
         NodeOperationChecks.run(api, ADDRESSES.get(1));
+        SpareClusterChecks.run(directory, DOCUMENT);
     }
 
     @Test

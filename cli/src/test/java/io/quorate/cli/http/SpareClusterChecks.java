@@ -15,44 +15,69 @@ import java.net.http.HttpClient;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** A rejoin over HTTP, on one node that has both the former primary and its successor. */
-@Tag("integration")
-class RejoinRoutesTest {
-    private String address;
-    private QuorateServer server;
-    private ClusterAdmin admin;
-    private ApiCaller api;
+/** The operations that change a cluster too much for other tests to share it. Node n1 has all shards, and n2 has none. */
+final class SpareClusterChecks implements AutoCloseable {
+    private final List<QuorateServer> servers = new ArrayList<>();
+    private final List<String> addresses =
+            FreePorts.pick(6).stream().map(port -> "127.0.0.1:" + port).toList();
+    private final String address = addresses.get(0);
+    private final Path directory;
+    private final ClusterAdmin admin = ClusterAdmin.of(address);
+    private final ApiCaller api;
 
-    @BeforeEach
-    void start(@TempDir Path directory) throws IOException {
-        List<Integer> ports = FreePorts.pick(2);
-        address = "127.0.0.1:" + ports.get(0);
-        String http = "127.0.0.1:" + ports.get(1);
-        server = QuorateServer.builder(
-                        QuorateNode.builder("n1", address, directory).memory(RocksDbMemory.local()))
-                .http(http)
-                .failover()
-                .drainTimeout(Duration.ofMillis(1))
-                .start();
-        api = new ApiCaller(HttpClient.newHttpClient(), "http://" + http, new OpenApiDocument(), Map.of());
-        admin = ClusterAdmin.of(address);
-        admin.init(1);
-        eventually(() -> api.get("replication/health").expect(200, "\"nodesUp\":1"));
+    private SpareClusterChecks(Path directory, OpenApiDocument document) {
+        this.directory = directory;
+        this.api = new ApiCaller(HttpClient.newHttpClient(), "http://" + addresses.get(3), document, Map.of());
     }
 
-    @AfterEach
-    void stop() throws IOException {
+    static void run(Path directory, OpenApiDocument document) throws IOException {
+        try (SpareClusterChecks checks = new SpareClusterChecks(directory, document)) {
+            checks.start();
+            checks.rebalanceDrainAndReplace();
+            checks.rejoin();
+        }
+    }
+
+    private void start() throws IOException {
+        for (int i = 0; i < 3; i++) {
+            String name = "n" + (i + 1);
+            servers.add(QuorateServer.builder(QuorateNode.builder(name, addresses.get(i), directory.resolve(name))
+                            .memory(RocksDbMemory.local()))
+                    .http(addresses.get(3 + i))
+                    .failover()
+                    .drainTimeout(Duration.ofMillis(1))
+                    .start());
+        }
+        admin.init(1);
+        admin.addNode(addresses.get(1));
+        eventually(() -> api.get("replication/health").expect(200, "\"nodesUp\":2"));
+    }
+
+    @Override
+    public void close() throws IOException {
         admin.close();
-        server.close();
+        for (QuorateServer server : servers) {
+            server.close();
+        }
+    }
+
+    private void rebalanceDrainAndReplace() {
+        awaitDone(api.post("rebalance", ""), "balanced");
+        awaitDone(api.post("nodes/n2/drain", ""), "node n2 is drained");
+        awaitDone(
+                api.post("nodes/n2/replace", "{'address':'" + addresses.get(2) + "','confirm':true}"),
+                "\"removed\":true");
+    }
+
+    private void awaitDone(ApiCaller.Exchange started, String result) {
+        String id = started.expect(202).at("/id");
+        eventually(() ->
+                api.get("operations/" + id).expect(200, "\"state\":\"done\"").expect(200, result));
     }
 
     private static void eventually(Runnable assertion) {
@@ -65,8 +90,7 @@ class RejoinRoutesTest {
                 .isZero();
     }
 
-    @Test
-    void aRejoinSetsTheFormerPrimaryAside(@TempDir Path directory) throws IOException {
+    private void rejoin() throws IOException {
         api.post("shards", "{'name':'former','nodes':['n1']}").expect(201);
         api.post("shards", "{'name':'heir','nodes':['n1'],'standby':true}").expect(201);
         api.get("shards/former/rejoin").expect(409, "a primary");
