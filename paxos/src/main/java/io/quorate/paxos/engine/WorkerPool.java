@@ -29,15 +29,12 @@ final class WorkerPool implements Executor {
     /** Once the owner has stopped, the caller runs the task, so that no future is left without an answer. */
     @Override
     public void execute(Runnable task) {
-        pool.execute(new Runnable() {
-            @Override
-            public void run() {
-                runningSince.put(Thread.currentThread(), System.nanoTime());
-                try {
-                    task.run();
-                } finally {
-                    runningSince.remove(Thread.currentThread());
-                }
+        pool.execute(() -> {
+            runningSince.put(Thread.currentThread(), System.nanoTime());
+            try {
+                task.run();
+            } finally {
+                runningSince.remove(Thread.currentThread());
             }
         });
     }

@@ -219,6 +219,9 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
 
     /** Called about once a second. Does not block. */
     public synchronized void tick() {
+        if (closed.getCount() == 0) {
+            return;
+        }
         if (ticks++ % TICKS_PER_ROUND == 0 && round.isDone()) {
             round = CompletableFuture.supplyAsync(this::beginRound, loop)
                     .thenCompose(ended -> ended)
@@ -322,7 +325,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         closed.countDown();
         threads.stop();
     }
