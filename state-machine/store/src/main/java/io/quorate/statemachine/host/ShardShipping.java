@@ -158,7 +158,9 @@ public interface ShardShipping {
     CompletableFuture<AppendOutcome> succeed(LogHistory successor, Duration timeout);
 
     /** Demotes the shard if the ticket is still valid, or cancels the ticket. */
-    CompletableFuture<AppendOutcome> applyTicket(DemotionTicket.Command command, Duration timeout);
+    default CompletableFuture<AppendOutcome> applyTicket(DemotionTicket.Command command, Duration timeout) {
+        throw new UnsupportedOperationException(getClass().getName() + " takes no demotion tickets");
+    }
 
     /** What the log of a slot is sent to. */
     enum Receiver {
