@@ -5,6 +5,7 @@ import io.quorate.statemachine.net.TokenHeader;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.thirdparty.io.grpc.ConnectivityState;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 
 /** Connections to nodes by address, each made when it is first needed. Thread-safe. */
@@ -25,6 +26,9 @@ public final class NodeChannels implements AutoCloseable {
         ManagedChannel channel = channels.computeIfAbsent(address, target -> GrpcWiring.connect(target, tls, token));
         if (closed) { // by now: nobody else would end it
             channel.shutdownNow();
+        } else if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+            // The node may be back since the last attempt, and a call would fail without trying to connect.
+            channel.enterIdle();
         }
         return channel;
     }
