@@ -44,9 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class SnapshotOperations {
     private static final Logger log = LoggerFactory.getLogger(SnapshotOperations.class);
-    /** G1 treats an array of 512 KiB as humongous in a heap of up to 2 GiB, and a page ends with a part of up to 256 KiB. */
-    private static final int PAGE_BYTES = 192 << 10;
-
+    private static final int PAGE_BYTES = 1 << 20;
     private static final int MOST_AT_ONCE = 4;
     private static final long LOOK_MILLIS = 200;
     /** A reader that has not asked for so long is taken for dead. */
