@@ -57,7 +57,7 @@ class CoverageProofTest {
         Consumer<Simulator> patched = PatchedBuild.load(
                 ClosedCopies.class,
                 List.of(HeldWrites.class),
-                List.of(Patch.ofMain("state-machine/shard", type.getName(), before, after)),
+                List.of(Patch.ofMain("state-machine/store", type.getName(), before, after)),
                 directory);
         assertThatThrownBy(() -> patched.accept(new Simulator(0)))
                 .isInstanceOf(AssertionError.class)
