@@ -198,7 +198,9 @@ class CommandAnswersTest {
             CommandRun run = run(call + " --json");
             JsonNode object = CommandCluster.ONE_OBJECT.readTree(run.out());
             assertThat(object.isObject()).as(call + ": " + run).isTrue();
-            assertThat(object.has("error")).as(call + ": " + run).isEqualTo(run.status() != 0);
+            // The nodes in this process cannot give their logs, so 'debug' prints a result with gaps.
+            boolean partial = call.startsWith("debug ") && run.status() == ExitCode.PARTLY.status();
+            assertThat(object.has("error")).as(call + ": " + run).isEqualTo(run.status() != 0 && !partial);
             if (object.has("error")) {
                 assertThat(object.path("error").path("exit").asInt()).isEqualTo(run.status());
             }
