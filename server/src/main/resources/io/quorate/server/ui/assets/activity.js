@@ -26,7 +26,12 @@ function operationItem({ id, kind, subject, state, started, caller, progress, pr
     "li",
     { key: id },
     h("p.row", {}, h("strong.grow", {}, `${label(kind)} of ${subject}`), badge(state)),
-    h("p.muted", {}, h("time", { datetime: started }, time(Date.parse(started))), ` · ${id}${caller === "runs" ? " · run by its caller" : ""}`),
+    h(
+      "p.muted",
+      {},
+      h("time", { datetime: started }, time(Date.parse(started))),
+      ` · ${id}${caller === "runs" ? " · run by its caller" : ""}`,
+    ),
     news && h("p", {}, news),
   );
 }
