@@ -8,7 +8,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.bench.peer.PeerServers;
 import io.quorate.cli.command.support.ExitCode;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BenchCompareTest {
     private static final String SHORT =
             " --cold 1s --duration 500ms --transfers 1 --kills 2 --kill-interval 1s --peer-election-timeout 500ms";
+    private static final String EVERY_PHASE =
+            SHORT + " --phases cold,warm,256,64,one,reads,transfers,kills,idle --keys 500 --warmup-max 1s --settle 0s";
 
     @TempDir
     Path directory;
@@ -31,6 +35,9 @@ class BenchCompareTest {
                 "compare --systems etcd --state-machines none | without its store",
                 "compare --peer-election-timeout 5ms | from 100ms",
                 "compare --phases one --svg cold.svg | add cold to --phases",
+                "compare --phases reads --state-machines none | nothing to read",
+                "compare --warmup-max 5ms | at least 1s",
+                "ycsb --systems raft-grpc | raft, paxos or etcd",
                 "ycsb --systems sofajraft | raft, paxos or etcd",
                 "ycsb --workloads , | --workloads",
                 "ycsb --clients 5000 | at most 4096",
@@ -51,12 +58,15 @@ class BenchCompareTest {
         Path page = reports.resolve("compare.html");
         JsonNode result = bench(
                 "compare --systems paxos,sofajraft --state-machines rocksdb --peer-build peers/target --html " + page
-                        + SHORT,
+                        + EVERY_PHASE,
                 ExitCode.OK);
 
         assertThat(result.path("trials")).hasSize(2).allSatisfy(BenchCompareTest::assertComplete);
-        assertThat(result.path("ratiosToSofajraft").findValuesAsText("phase")).contains("one", "kills");
-        assertThat(page).content().contains("<svg", "Election timeouts", "Sessions");
+        assertThat(result.path("ratiosToSofajraft").findValuesAsText("phase"))
+                .contains("one", "reads", "kills", "idle");
+        assertThat(page)
+                .content()
+                .contains("<svg", "Election timeouts", "Sessions", "leader CPU", "reads/s", "idle server", "JIT cores");
     }
 
     @Test
@@ -64,7 +74,26 @@ class BenchCompareTest {
     void etcdGoesThroughEveryPhase() throws IOException {
         assumeTrue(PeerServers.etcdVersion().isPresent(), "etcd is not installed");
 
-        assertComplete(bench("compare --systems etcd" + SHORT, ExitCode.OK).at("/trials/0"));
+        assertComplete(
+                bench("compare --systems etcd" + EVERY_PHASE, ExitCode.OK).at("/trials/0"));
+    }
+
+    @Test
+    @Tag("integration")
+    void raftRunsWithoutFramesAndSaysThatItDidNotGetWarm() throws IOException {
+        JsonNode result = run(
+                "compare --systems raft-grpc --state-machines rocksdb --phases warm,reads --keys 500 --duration 1s --warmup-max 1s"
+                        + " --steady-compiling 0.001 --keep",
+                ExitCode.OK);
+
+        assertThat(result.at("/trials/0/loads/reads/p50Millis").asDouble()).isPositive();
+        assertThat(result.at("/warnings/0").asText())
+                .isEqualTo("raft-grpc/rocksdb, phase warm: not warm within --warmup-max");
+        try (Stream<Path> kept = Files.list(directory)) {
+            assertThat(kept).singleElement().satisfies(servers -> assertThat(servers.resolve("n1.yaml"))
+                    .content()
+                    .contains("frames: false"));
+        }
     }
 
     @Test
@@ -92,6 +121,9 @@ class BenchCompareTest {
         assertThat(result.path("rounds").findValues("perSecond"))
                 .hasSize(2)
                 .contains(result.at("/trials/0/loads/cold/perSecond"));
+        assertThat(result.at("/spreads/0/figures/perSecond/max"))
+                .isEqualTo(result.at("/trials/0/loads/cold/perSecond"));
+        assertThat(result.at("/trials/0/warmUps")).isEmpty();
         assertThat(plot).content().contains("<polyline", "2 rounds");
     }
 
@@ -143,9 +175,20 @@ class BenchCompareTest {
     }
 
     private static void assertComplete(JsonNode trial) {
-        assertThat(trial.path("loads")).hasSize(4).allSatisfy(load -> {
+        assertThat(trial.path("loads")).hasSize(5).allSatisfy(load -> {
             assertThat(load.path("p50Millis").asDouble()).isPositive();
             assertThat(load.path("errors")).isEmpty();
+        });
+        assertThat(trial.path("warmUps").fieldNames())
+                .toIterable()
+                .containsExactly("warm", "256", "64", "one", "reads");
+        assertThat(trial.path("replicaCpu")).anySatisfy(cpu -> {
+            assertThat(cpu.path("leaderMicros").asDouble()).isPositive();
+            assertThat(cpu.path("followerMicros").asDouble()).isPositive();
+        });
+        assertThat(trial.path("idle")).hasSize(3).allSatisfy(server -> {
+            assertThat(server.path("residentBytes").asLong()).isPositive();
+            assertThat(server.path("threads").asLong()).isGreaterThan(1);
         });
         assertThat(trial.at("/gaps/transfers/millis")).hasSize(1);
         assertThat(trial.at("/gaps/kills/millis")).hasSize(2);
@@ -154,11 +197,17 @@ class BenchCompareTest {
     }
 
     private JsonNode bench(String arguments, ExitCode expected) throws IOException {
+        JsonNode result = run(arguments, expected);
+        assertThat(directory).isEmptyDirectory();
+        return result;
+    }
+
+    private JsonNode run(String arguments, ExitCode expected) throws IOException {
         CommandRun run = CommandRun.of(
                 ("bench " + arguments + " --jvm-arg=-XX:TieredStopAtLevel=1 --dir " + directory + " --json")
                         .split(" "));
         assertThat(run.status()).as("%s%s", run.err(), run.out()).isEqualTo(expected.status());
-        assertThat(directory).isEmptyDirectory();
+
         return new ObjectMapper().readTree(run.out());
     }
 }

@@ -22,6 +22,7 @@ public final class CompareConditions {
                         + " starting from an empty store. A majority syncs each write, and the leader applies it, before the answer. The cold phase lasts"
                         + " %.0f s and the other loads %.0f s each.",
                 PutLoad.VALUE_BYTES, plan.keys(), plan.coldMillis() / 1e3, plan.warmMillis() / 1e3));
+        conditions.addAll(ofOptionalPhases(plan));
         conditions.add(text(
                 "Gaps: the longest time between two acknowledgements in a round, with a write every millisecond. Kills are at least %.0f s"
                         + " apart, whether or not the restarted server has caught up, so a gap can include the rest of its start.",
@@ -39,6 +40,9 @@ public final class CompareConditions {
                 "Quorate: default settings, and a metadata shard beside the measured one, whose creation runs some code before the cold phase."
                         + " It stores its position and sessions in RocksDB even with the state machine 'none'. JVM options: "
                         + nodeOptions(plan) + ".");
+        if (systems.contains(ComparedSystem.RAFT_GRPC)) {
+            conditions.add("raft-grpc: Raft with 'frames: false', so the streams of nodes and client stay on gRPC.");
+        }
         if (systems.contains(ComparedSystem.SOFAJRAFT)) {
             conditions.add("SOFAJRaft "
                     + PeerServers.jraftVersion(Path.of(plan.peers())).orElseThrow()
@@ -54,6 +58,29 @@ public final class CompareConditions {
                             + ": default settings, with pre-vote and a quota of 8 GiB. It takes one"
                             + " gRPC call for each put, and keeps every revision in its own synced store instead of RocksDB, so it does more work than the"
                             + " others. It has no heap limit and no JIT compiler, but its Java client must warm up and takes much of the CPU time.");
+        }
+        return conditions;
+    }
+
+    private static List<String> ofOptionalPhases(ComparePlan plan) {
+        List<String> conditions = new ArrayList<>();
+        if (plan.phases().contains(ComparePhase.WARM)) {
+            conditions.add(text(
+                    "Warm: three writers, and then each later load before it is measured, ran until the JIT compilers of servers and client together used"
+                            + " at most %.2f cores over %d s, or for at most %.0f s. A system that warms up longer has also stored more.",
+                    plan.steadyCompiling(), WarmUp.WINDOW_SECONDS, plan.warmupMaxMillis() / 1e3));
+        }
+        if (plan.phases().contains(ComparePhase.READS)) {
+            conditions.add(text(
+                    "Reads: the client writes %,d keys, reads them at random from the leader, and checks each value. Every system confirms its leadership"
+                            + " with a majority, without a lease. Quorate's client batches reads; SOFAJRaft's front end sends each answer on its own.",
+                    Math.min(plan.keys(), CheckedReads.MAX_KEYS)));
+        }
+        if (plan.phases().contains(ComparePhase.IDLE)) {
+            conditions.add(text(
+                    "Idle: three new servers take one write, wait %.0f s, and are measured for %.0f s, while the client stays connected. The kernel counts"
+                            + " CPU time in steps of 10 ms. Quorate's nodes also run a metadata shard, health checks and membership.",
+                    plan.settleMillis() / 1e3, plan.warmMillis() / 1e3));
         }
         return conditions;
     }

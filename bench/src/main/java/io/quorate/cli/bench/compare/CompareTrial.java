@@ -1,18 +1,15 @@
 package io.quorate.cli.bench.compare;
 
-import io.quorate.cli.bench.failover.LeaderChanges;
 import io.quorate.cli.bench.measure.GeneratorJvm;
 import io.quorate.cli.process.ProcessFailedException;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 
 /**
  * One system with one state machine. Each trial has a new JVM as its load generator, because a shared one would be cold only for the
  * first system.
  *
- * @param directory new or empty
+ * @param directory new or empty; the idle phase adds {@code -idle} to its name
  * @param keep whether the servers' files stay
  */
 public record CompareTrial(
@@ -23,13 +20,7 @@ public record CompareTrial(
             return GeneratorJvm.run(
                     this, TrialResult.class, line -> progress.accept(system + "/" + stateMachine + ": " + line));
         } catch (ProcessFailedException e) {
-            return new TrialResult(
-                    system,
-                    stateMachine,
-                    Map.of(),
-                    Map.of(),
-                    new LeaderChanges.ReadBack(0, 0),
-                    List.of(e.getMessage()));
+            return TrialResult.failed(system, stateMachine, e.getMessage());
         }
     }
 

@@ -8,17 +8,19 @@ public enum ComparedSystem {
     RAFT,
     PAXOS,
     SOFAJRAFT,
-    ETCD;
+    ETCD,
+    /** Raft with {@code frames: false}; it runs only on request. */
+    RAFT_GRPC;
 
     @JsonValue
     @Override
     public String toString() {
-        return name().toLowerCase(Locale.ROOT);
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
     public boolean supports(ComparedState state) {
         return switch (this) {
-            case RAFT, PAXOS -> true;
+            case RAFT, PAXOS, RAFT_GRPC -> true;
             case SOFAJRAFT -> state != ComparedState.MEMORY;
             case ETCD -> state == ComparedState.ROCKSDB;
         };

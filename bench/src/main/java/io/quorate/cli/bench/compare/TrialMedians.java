@@ -28,7 +28,13 @@ final class TrialMedians {
                 runs.get(0).system(),
                 runs.get(0).stateMachine(),
                 byPhase(runs, TrialResult::loads, TrialMedians::load),
+                byPhase(runs, TrialResult::replicaCpu, TrialMedians::replicaCpu),
+                byPhase(runs, TrialResult::warmUps, TrialMedians::warmUp),
                 byPhase(runs, TrialResult::gaps, TrialMedians::gaps),
+                idle(runs.stream()
+                        .map(TrialResult::idle)
+                        .filter(servers -> !servers.isEmpty())
+                        .toList()),
                 new LeaderChanges.ReadBack(
                         runs.stream().mapToLong(run -> run.readBack().checked()).sum(),
                         runs.stream().mapToLong(run -> run.readBack().lost()).sum()),
@@ -65,6 +71,29 @@ final class TrialMedians {
                         .mapToObj(second ->
                                 Math.round(median(runs, run -> run.series().get(second))))
                         .toList());
+    }
+
+    private static ReplicaCpu replicaCpu(List<ReplicaCpu> runs) {
+        return new ReplicaCpu(median(runs, ReplicaCpu::leaderMicros), median(runs, ReplicaCpu::followerMicros));
+    }
+
+    private static WarmUp.Result warmUp(List<WarmUp.Result> runs) {
+        return new WarmUp.Result(
+                runs.stream().allMatch(WarmUp.Result::warm),
+                median(runs, WarmUp.Result::seconds),
+                median(runs, WarmUp.Result::compilerCores),
+                runs.stream().mapToLong(WarmUp.Result::errors).sum());
+    }
+
+    private static List<IdleServer> idle(List<List<IdleServer>> runs) {
+        return IntStream.range(0, runs.isEmpty() ? 0 : runs.get(0).size())
+                .mapToObj(server -> runs.stream().map(run -> run.get(server)).toList())
+                .map(server -> new IdleServer(
+                        median(server, IdleServer::cores),
+                        median(server, IdleServer::coresWithoutCompilers),
+                        Math.round(median(server, IdleServer::residentBytes)),
+                        Math.round(median(server, IdleServer::threads))))
+                .toList();
     }
 
     private static LeaderChanges.Gaps gaps(List<LeaderChanges.Gaps> runs) {

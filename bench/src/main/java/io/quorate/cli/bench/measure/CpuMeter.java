@@ -1,7 +1,9 @@
 package io.quorate.cli.bench.measure;
 
+import io.quorate.cli.bench.load.LoadClock;
 import io.quorate.cli.bench.system.ServerProcess;
 import io.quorate.cli.process.CompilerUsage;
+import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessUsage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,11 +30,22 @@ public final class CpuMeter {
         compilers = watched.stream().map(p -> new CompilerUsage(p.pid())).toList();
     }
 
+    /** Watches the processes that a cluster has now. */
+    public static CpuMeter of(ProcessCluster servers) {
+        return new CpuMeter(servers.processes().stream()
+                .map(server -> new ServerProcess(server.name(), server.pid()))
+                .toList());
+    }
+
     /** What had been used at one moment. */
     public record Sample(
-            long nanoTime, List<Optional<ProcessUsage>> usages, double compilerSeconds, OptionalDouble machineSeconds) {
+            long nanoTime,
+            List<Optional<ProcessUsage>> usages,
+            List<Double> compilerSeconds,
+            OptionalDouble machineSeconds) {
         public Sample {
             usages = List.copyOf(usages);
+            compilerSeconds = List.copyOf(compilerSeconds);
         }
     }
 
@@ -40,13 +53,23 @@ public final class CpuMeter {
         return new Sample(
                 System.nanoTime(),
                 watched.stream().map(p -> ProcessUsage.of(p.pid())).toList(),
-                compilerSeconds(),
+                compilers.stream().map(CompilerUsage::seconds).toList(),
                 MachineCpu.busySeconds());
     }
 
     /** CPU time that the just-in-time compilers of all of them have used, as far as this was asked while their threads lived. */
-    double compilerSeconds() {
+    public double compilerSeconds() {
         return compilers.stream().mapToDouble(CompilerUsage::seconds).sum();
+    }
+
+    /** Waits, and reads the compilers' CPU time every second, so that a compiler thread that ends meanwhile is counted. */
+    public void pollFor(Duration time, LoadClock clock) throws InterruptedException {
+        long end = clock.nanoTime() + time.toNanos();
+        while (clock.nanoTime() < end) {
+            clock.sleepUntil(
+                    Math.min(end, clock.nanoTime() + Duration.ofSeconds(1).toNanos()));
+            compilerSeconds();
+        }
     }
 
     /** The split between two samples of this meter. */
@@ -66,6 +89,7 @@ public final class CpuMeter {
             processes.add(new ProcessCpu(
                     watched.get(i).name(),
                     cores[i],
+                    (to.compilerSeconds().get(i) - from.compilerSeconds().get(i)) / seconds,
                     total == 0 ? 0 : cores[i] / total,
                     resident(from.usages().get(i)),
                     resident(to.usages().get(i))));
@@ -76,8 +100,9 @@ public final class CpuMeter {
                     to.machineSeconds().getAsDouble() - from.machineSeconds().getAsDouble();
             others = OptionalDouble.of(Math.max(0, busy / seconds - total));
         }
-        double compiled = to.compilerSeconds() - from.compilerSeconds();
-        return new CpuSplit(Runtime.getRuntime().availableProcessors(), processes, compiled / seconds, others);
+        double compiling =
+                processes.stream().mapToDouble(ProcessCpu::compilerCores).sum();
+        return new CpuSplit(Runtime.getRuntime().availableProcessors(), processes, compiling, others);
     }
 
     private static OptionalLong resident(Optional<ProcessUsage> usage) {

@@ -4,13 +4,13 @@ import io.quorate.cli.bench.load.ErrorCount;
 import java.util.List;
 
 /**
- * What a period of puts achieved and cost.
+ * What a period of puts or reads achieved and cost.
  *
- * @param serverCpuMicros the CPU time of all servers for one append
+ * @param serverCpuMicros the CPU time of all servers for one operation
  * @param clientCpuMicros the same of the load generator
  * @param compilerCpuMicros the part of both that the JIT compilers used
  * @param otherCores what the rest of the machine used meanwhile
- * @param series the appends per second, second by second
+ * @param series the operations per second, second by second
  */
 public record PutFigures(
         double perSecond,

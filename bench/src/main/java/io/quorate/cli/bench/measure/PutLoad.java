@@ -5,11 +5,11 @@ import io.quorate.cli.bench.load.Interval;
 import io.quorate.cli.bench.load.LoadClock;
 import io.quorate.cli.bench.load.LoadGenerator;
 import io.quorate.cli.bench.load.LoadMode;
+import io.quorate.cli.bench.load.LoadOperation;
 import io.quorate.cli.bench.load.LoadRecorder;
 import io.quorate.cli.bench.load.OperationKind;
 import io.quorate.cli.bench.load.Workload;
 import io.quorate.cli.bench.system.KeyValueTarget;
-import io.quorate.cli.bench.system.ServerProcess;
 import io.quorate.cli.process.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,18 +45,38 @@ public final class PutLoad {
         return values[(int) (number % values.length)];
     }
 
-    /** Measures a closed loop. A single writer blocks on a thread of its own. */
-    public PutFigures run(KeyValueTarget target, long keys, int outstanding, Duration duration)
-            throws InterruptedException {
+    /** The figures of a load, and what each server used meanwhile. */
+    public record Measured(PutFigures figures, List<ProcessCpu> servers) {}
+
+    public LoadOperation puts(KeyValueTarget target, long keys) {
+        return (client, sequence) -> put(target, keys);
+    }
+
+    /** Returns a closed loop. A single client blocks on a thread of its own. */
+    public LoadGenerator generator(LoadOperation operation, int outstanding, LoadRecorder recorder) {
         LoadMode mode = outstanding == 1 ? LoadMode.BLOCKING : LoadMode.CLOSED;
         Workload workload = new Workload(OperationKind.APPEND, mode, outstanding, 1, 1, VALUE_BYTES, 1, 0);
-        CpuMeter meter = new CpuMeter(processes.processes().stream()
-                .map(server -> new ServerProcess(server.name(), server.pid()))
-                .toList());
+        return LoadGenerator.of(workload, operation, recorder, clock);
+    }
+
+    /** Measures a closed loop of puts. */
+    public PutFigures run(KeyValueTarget target, long keys, int outstanding, Duration duration)
+            throws InterruptedException {
+        return measure(puts(target, keys), outstanding, duration, false).figures();
+    }
+
+    /**
+     * Measures a closed loop of any operation.
+     *
+     * @param pollCompilers whether to read their CPU time every second, which also counts compiler threads that end, but takes CPU time
+     */
+    public Measured measure(LoadOperation operation, int outstanding, Duration duration, boolean pollCompilers)
+            throws InterruptedException {
+        CpuMeter meter = CpuMeter.of(processes);
         CpuMeter.Sample before = meter.sample();
         long start = clock.nanoTime();
         LoadRecorder recorder = new LoadRecorder(start);
-        LoadGenerator generator = LoadGenerator.of(workload, (client, sequence) -> put(target, keys), recorder, clock);
+        LoadGenerator generator = generator(operation, outstanding, recorder);
         Histogram latencies = new Histogram(3);
         List<Long> series = new ArrayList<>();
         List<ErrorCount> errors = new ArrayList<>();
@@ -69,6 +89,9 @@ public final class PutLoad {
             latencies.add(second.latencies());
             series.add(Math.round(second.requestsPerSecond()));
             errors.addAll(second.errors());
+            if (pollCompilers) {
+                meter.compilerSeconds();
+            }
         }
         CpuSplit cpu = meter.between(before, meter.sample());
         double perSecond = latencies.getTotalCount() * 1e9 / (end - start);
@@ -77,7 +100,9 @@ public final class PutLoad {
         Interval late = generator.drain(DRAIN_TIMEOUT);
         latencies.add(late.latencies());
         errors.addAll(late.errors());
-        return figures(perSecond, LatencySummary.of(latencies), cpu, errors, series);
+        return new Measured(
+                figures(perSecond, LatencySummary.of(latencies), cpu, errors, series),
+                cpu.processes().subList(0, cpu.processes().size() - 1));
     }
 
     private CompletableFuture<Void> put(KeyValueTarget target, long keys) {

@@ -6,7 +6,6 @@ import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.bench.system.ServerProcess;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.node.Preset;
-import io.quorate.cli.process.CompilerUsage;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
@@ -25,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -80,7 +80,13 @@ public record IdleBenchmark(
                 created = count;
             }
             // A shard that had stopped would be cheap, too.
+            long woken = System.nanoTime();
             writeToEach(nodes, 0, created);
+            progress.accept(String.format(
+                    Locale.ROOT,
+                    "a new client wrote to all %,d idle shards in %.1f s",
+                    created,
+                    (System.nanoTime() - woken) / 1e9));
             return steps;
         }
     }
@@ -117,20 +123,13 @@ public record IdleBenchmark(
         List<ServerProcess> servers = RunningQuorate.serversOf(nodes, NODES);
         CpuMeter meter = new CpuMeter(servers);
         TimeUnit.MILLISECONDS.sleep(settle.toMillis());
-        List<CompilerUsage> compilers =
-                servers.stream().map(server -> new CompilerUsage(server.pid())).toList();
-        double[] compiledBefore =
-                compilers.stream().mapToDouble(CompilerUsage::seconds).toArray();
         CpuMeter.Sample before = meter.sample();
         TimeUnit.MILLISECONDS.sleep(duration.toMillis());
         CpuSplit cpu = meter.between(before, meter.sample());
-        double[] compiledAfter =
-                compilers.stream().mapToDouble(CompilerUsage::seconds).toArray();
         List<NodeFootprint> footprints = new ArrayList<>();
         for (int i = 0; i < NODES; i++) {
-            double compilerCores = (compiledAfter[i] - compiledBefore[i]) / (duration.toNanos() / 1e9);
             footprints.add(
-                    NodeFootprint.of(servers.get(i).pid(), cpu.processes().get(i), compilerCores));
+                    NodeFootprint.of(servers.get(i).pid(), cpu.processes().get(i)));
         }
         return new IdleReport.Step(consensus.engine(), shards, createSeconds, footprints);
     }

@@ -30,13 +30,13 @@ public record NodeFootprint(
     private static final long JCMD_SECONDS = 60;
 
     /** Measures a JVM on this machine, which pauses for a full collection. This needs {@code /proc} and the JDK's {@code jcmd}. */
-    static NodeFootprint of(long pid, ProcessCpu cpu, double compilerCores) throws IOException, InterruptedException {
-        long threads = countInProc(pid, "task");
+    static NodeFootprint of(long pid, ProcessCpu cpu) throws IOException, InterruptedException {
+        long threads = countThreads(pid);
         long openFiles = countInProc(pid, "fd");
         return new NodeFootprint(
                 cpu.name(),
                 cpu.cores(),
-                compilerCores,
+                cpu.compilerCores(),
                 measureHeap(pid),
                 cpu.residentBytes().orElse(0),
                 threads,
@@ -45,6 +45,11 @@ public record NodeFootprint(
 
     double coresWithoutJit() {
         return Math.max(0, cores - compilerCores);
+    }
+
+    /** Counts the threads of any process on this machine. */
+    public static long countThreads(long pid) throws IOException {
+        return countInProc(pid, "task");
     }
 
     private static long countInProc(long pid, String directory) throws IOException {

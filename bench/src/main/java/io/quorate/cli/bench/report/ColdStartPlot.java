@@ -17,7 +17,7 @@ public final class ColdStartPlot {
             text { font: 12px sans-serif; fill: #3d4a57; } .title { font-size: 14px; font-weight: bold; }
             .end { text-anchor: end; } .mid { text-anchor: middle; } .grid { stroke: #e3e7ec; } .dot { opacity: 0; }
             .line { fill: none; stroke-width: 2; stroke-linejoin: round; }
-            .raft { stroke: #1668c7; } .paxos { stroke: #e07b00; }
+            .raft { stroke: #1668c7; } .paxos { stroke: #e07b00; } .raft-grpc { stroke: #8a4fd0; }
             .sofajraft { stroke: #5c6b7a; stroke-dasharray: 6 3; } .etcd { stroke: #1a9a6c; stroke-dasharray: 2 2; }
             """;
 
@@ -83,6 +83,7 @@ public final class ColdStartPlot {
                     case PAXOS -> "Paxos";
                     case SOFAJRAFT -> "SOFAJRaft";
                     case ETCD -> "etcd";
+                    case RAFT_GRPC -> "Raft on gRPC";
                 };
         return new LineChart.Line(name, trial.system().toString(), points);
     }

@@ -29,6 +29,7 @@ public final class ComparePage extends ReportPage {
         page.element("p", result.startedAt() + " \u00b7 " + result.machine(), "class", "muted");
         result.problems()
                 .forEach(problem -> page.open("p").element("strong", problem).close("p"));
+        result.warnings().forEach(warning -> page.element("p", warning));
         for (ComparedState state : result.stateMachines()) {
             page.element("h2", "State machine: " + state).open("section", "class", "cards");
             plots(result.trialsWith(state));
@@ -63,6 +64,13 @@ public final class ComparePage extends ReportPage {
                         .millis());
             }
         }
+        List<TrialResult> idle =
+                trials.stream().filter(trial -> !trial.idle().isEmpty()).toList();
+        if (!idle.isEmpty()) {
+            ranges("Idle: CPU time in one second, for each server", idle, trial -> trial.idle().stream()
+                    .map(server -> server.cores() * 1e3)
+                    .toList());
+        }
     }
 
     private void throughput(ComparePhase phase, List<TrialResult> trials) {
@@ -82,7 +90,8 @@ public final class ComparePage extends ReportPage {
         }
         LineChart.Axis x =
                 new LineChart.Axis(Scale.exact(1, lines.get(0).points().size()), "seconds", Figures::count);
-        LineChart.Axis y = new LineChart.Axis(Scale.linear(0, highest), "appends per second", Figures::count);
+        LineChart.Axis y = new LineChart.Axis(
+                Scale.linear(0, highest), CompareTables.operations(phase) + " per second", Figures::count);
         figure(title, legend, i -> style(trials.get(i)), new LineChart(title, x, y, lines, Double.NaN).markup());
     }
 

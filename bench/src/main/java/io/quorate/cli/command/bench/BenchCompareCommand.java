@@ -28,7 +28,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,7 +42,7 @@ import picocli.CommandLine.Spec;
             "Compares Raft and Paxos shards with SOFAJRaft and etcd, under the same load.",
             "",
             "For each system and state machine, three new servers go through the phases in about three minutes. The report states what still"
-                    + " differs between the systems. The command fails if a system does not finish, or loses an acknowledged write.",
+                    + " differs between the systems. The command fails if a system does not finish, loses an acknowledged write, or reads a wrong value.",
             "",
             "SOFAJRaft is not part of the distribution. Build its server in a source tree with '"
                     + BenchCompareCommand.BUILD + "'. etcd is taken from the PATH."
@@ -52,10 +51,14 @@ import picocli.CommandLine.Spec;
         footer = {
             "  quorate bench compare --json compare.json --html compare.html",
             "  quorate bench compare --state-machines rocksdb --phases cold --cold 180s --svg cold.svg",
-            "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one"
+            "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one",
+            "  quorate bench compare --state-machines rocksdb --phases cold,warm,256,one,reads,idle --rounds 3"
         })
 final class BenchCompareCommand implements Callable<Integer> {
     static final String BUILD = "mvn -Ppeers -pl bench/peers compile";
+
+    private static final List<ComparedSystem> DEFAULT_SYSTEMS =
+            List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT, ComparedSystem.ETCD);
 
     @Spec
     private CommandSpec spec;
@@ -64,7 +67,8 @@ final class BenchCompareCommand implements Callable<Integer> {
             names = "--systems",
             paramLabel = "NAME",
             split = ",",
-            description = "The systems, in order: raft, paxos, sofajraft, etcd. Default: all that are installed.")
+            description =
+                    "The systems, in order: raft, paxos, sofajraft, etcd, raft-grpc (Raft with frames: false). Default: the first four, if installed.")
     private List<ComparedSystem> systems = new ArrayList<>();
 
     @Option(
@@ -82,8 +86,8 @@ final class BenchCompareCommand implements Callable<Integer> {
             split = ",",
             defaultValue = "cold,256,64,one,transfers,kills",
             description =
-                    "The phases, which always run in this order: 64 outstanding from cold, 256 and 64 outstanding, one blocking writer,"
-                            + " planned transfers, leader kills. Default: ${DEFAULT-VALUE}.")
+                    "The phases, which always run in this order: cold (64 outstanding), warm (waits for the JIT compilers, and again before each later load),"
+                            + " 256 and 64 (outstanding), one (blocking writer), reads (linearizable), transfers, kills, idle (on new servers). Default: ${DEFAULT-VALUE}.")
     private List<ComparePhase> phases;
 
     @Option(
@@ -99,8 +103,36 @@ final class BenchCompareCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "15s",
             converter = Converters.Time.class,
-            description = "How long each later load lasts; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "How long each later load and the idle measurement last; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
+
+    @Option(
+            names = "--warmup-max",
+            paramLabel = "TIME",
+            defaultValue = "300s",
+            converter = Converters.Time.class,
+            description =
+                    "The limit of each warm-up of the phase warm; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration warmupMax;
+
+    @Option(
+            names = "--steady-compiling",
+            paramLabel = "CORES",
+            defaultValue = "0.10",
+            converter = Converters.Fraction.class,
+            description =
+                    "The CPU that all JIT compilers together may use in a warm system, up to 1 core. Default: ${DEFAULT-VALUE} cores.")
+    private double steadyCompiling;
+
+    @Option(
+            names = "--settle",
+            paramLabel = "TIME",
+            defaultValue = "70s",
+            converter = Converters.TimeOrNone.class,
+            description =
+                    "How long the phase idle waits before it measures; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration settle;
 
     @Option(
             names = "--keys",
@@ -196,6 +228,11 @@ final class BenchCompareCommand implements Callable<Integer> {
         refuseIf(
                 svgFile != null && !phases.contains(ComparePhase.COLD),
                 "--svg plots the cold phase: add cold to --phases");
+        refuseIf(
+                phases.contains(ComparePhase.READS) && stateMachines.stream().noneMatch(ComparePhase.READS::runsWith),
+                "the state machine none has nothing to read: add rocksdb to --state-machines");
+        refuseIf(
+                warmupMax.toMillis() < 1000, "--warmup-max must be at least 1s, but is " + warmupMax.toMillis() + "ms");
         CompareResult result = compare();
         try {
             output.print(CompareTables.text(result), Output.toJson(result), () -> ComparePage.html(result));
@@ -213,6 +250,9 @@ final class BenchCompareCommand implements Callable<Integer> {
                 keys,
                 cold.toMillis(),
                 duration.toMillis(),
+                warmupMax.toMillis(),
+                steadyCompiling,
+                settle.toMillis(),
                 transfers,
                 kills,
                 killInterval.toMillis(),
@@ -222,10 +262,11 @@ final class BenchCompareCommand implements Callable<Integer> {
                 peers.toAbsolutePath().toString());
         Map<ComparedSystem, String> missing = missing();
         missing.forEach((system, reason) -> refuseIf(systems.contains(system), "--systems: " + reason));
-        List<ComparedSystem> chosen = (systems.isEmpty() ? Stream.of(ComparedSystem.values()) : systems.stream())
-                .distinct()
-                .filter(system -> !missing.containsKey(system))
-                .toList();
+        List<ComparedSystem> chosen = (systems.isEmpty() ? DEFAULT_SYSTEMS : systems)
+                .stream()
+                        .distinct()
+                        .filter(system -> !missing.containsKey(system))
+                        .toList();
         List<String> conditions = new ArrayList<>(CompareConditions.of(plan, chosen));
         if (systems.isEmpty()) {
             missing.values().forEach(output::progress);
@@ -260,7 +301,7 @@ final class BenchCompareCommand implements Callable<Integer> {
         List<TrialResult> trials = new ArrayList<>();
         for (ComparedState state : new LinkedHashSet<>(stateMachines)) {
             for (ComparedSystem system : chosen) {
-                if (system.supports(state)) {
+                if (system.supports(state) && !plan.phasesWith(state).isEmpty()) {
                     String directory =
                             nodes.directory(system + "-" + state + suffix).toString();
                     trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(output::progress));

@@ -98,7 +98,9 @@ final class BenchYcsbCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        refuseIf(systems.contains(ComparedSystem.SOFAJRAFT), "--systems: YCSB runs on raft, paxos or etcd");
+        refuseIf(
+                systems.contains(ComparedSystem.SOFAJRAFT) || systems.contains(ComparedSystem.RAFT_GRPC),
+                "--systems: YCSB runs on raft, paxos or etcd");
         refuseIf(workloads.isEmpty(), "--workloads needs a name");
         refuseIf(clients > MAX_CLIENTS, "--clients must be at most " + MAX_CLIENTS + ", but is " + clients);
         Set<ComparedSystem> chosen = new LinkedHashSet<>(

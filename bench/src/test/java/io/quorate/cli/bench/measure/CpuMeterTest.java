@@ -22,17 +22,22 @@ class CpuMeterTest {
 
     @Test
     void timeIsSplitInCoresAndSharesAndTheRestOfTheMachineIsShown() {
-        var from = new CpuMeter.Sample(0, List.of(used(1000), used(0), used(5000)), 3, OptionalDouble.of(100));
+        var from = new CpuMeter.Sample(
+                0, List.of(used(1000), used(0), used(5000)), List.of(2.0, 0.0, 1.0), OptionalDouble.of(100));
         var to = new CpuMeter.Sample(
-                2_000_000_000L, List.of(used(2500), used(500), used(6000)), 3.5, OptionalDouble.of(103.5));
+                2_000_000_000L,
+                List.of(used(2500), used(500), used(6000)),
+                List.of(2.25, 0.0, 1.25),
+                OptionalDouble.of(103.5));
 
         CpuSplit split = meter.between(from, to);
 
         assertThat(split.processes())
                 .containsExactly(
-                        new ProcessCpu("s1", 0.75, 0.5, OptionalLong.of(4096), OptionalLong.of(4096)),
-                        new ProcessCpu("s2", 0.25, 0.25 / 1.5, OptionalLong.of(4096), OptionalLong.of(4096)),
-                        new ProcessCpu(CpuMeter.SELF, 0.5, 0.5 / 1.5, OptionalLong.of(4096), OptionalLong.of(4096)));
+                        new ProcessCpu("s1", 0.75, 0.125, 0.5, OptionalLong.of(4096), OptionalLong.of(4096)),
+                        new ProcessCpu("s2", 0.25, 0, 0.25 / 1.5, OptionalLong.of(4096), OptionalLong.of(4096)),
+                        new ProcessCpu(
+                                CpuMeter.SELF, 0.5, 0.125, 0.5 / 1.5, OptionalLong.of(4096), OptionalLong.of(4096)));
         assertThat(split.totalCores()).isEqualTo(1.5);
         assertThat(split.compilerCores()).isEqualTo(0.25);
         assertThat(split.otherCores().orElseThrow()).isCloseTo(0.25, within(1e-9));
@@ -40,21 +45,26 @@ class CpuMeterTest {
 
     @Test
     void serverThatEndedCountsAsNothing() {
-        var from = new CpuMeter.Sample(0, List.of(used(1000), used(0), used(0)), 2, OptionalDouble.empty());
+        var from = new CpuMeter.Sample(
+                0, List.of(used(1000), used(0), used(0)), List.of(2.0, 0.0, 0.0), OptionalDouble.empty());
         var to = new CpuMeter.Sample(
-                1_000_000_000L, List.of(Optional.empty(), used(500), used(500)), 2, OptionalDouble.empty());
+                1_000_000_000L,
+                List.of(Optional.empty(), used(500), used(500)),
+                List.of(2.0, 0.0, 0.0),
+                OptionalDouble.empty());
 
         CpuSplit split = meter.between(from, to);
 
         assertThat(split.processes().get(0))
-                .isEqualTo(new ProcessCpu("s1", 0, 0, OptionalLong.of(4096), OptionalLong.empty()));
+                .isEqualTo(new ProcessCpu("s1", 0, 0, 0, OptionalLong.of(4096), OptionalLong.empty()));
         assertThat(split.processes().get(1).share()).isEqualTo(0.5);
         assertThat(split.otherCores()).isEmpty();
     }
 
     @Test
     void samplesOutOfOrderAreRefused() {
-        var sample = new CpuMeter.Sample(5, List.of(used(1), used(1), used(1)), 0, OptionalDouble.empty());
+        var sample = new CpuMeter.Sample(
+                5, List.of(used(1), used(1), used(1)), List.of(0.0, 0.0, 0.0), OptionalDouble.empty());
 
         assertThatIllegalArgumentException().isThrownBy(() -> meter.between(sample, sample));
     }
