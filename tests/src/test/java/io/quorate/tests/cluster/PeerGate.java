@@ -1,7 +1,9 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.statemachine.raft.replication.TermProbes;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
@@ -22,7 +24,16 @@ final class PeerGate implements ServerInterceptor {
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         if (!call.getMethodDescriptor().getServiceName().equals(SERVICE)) {
-            return next.startCall(call, headers);
+            return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+                @Override
+                public void onMessage(Q message) {
+                    if (TermProbes.isProbe(message) && (closed.get() || silent.get())) {
+                        call.request(1); // The probe is lost, so the leader falls back on a call.
+                    } else {
+                        super.onMessage(message);
+                    }
+                }
+            };
         }
         if (closed.get()) {
             call.request(1);

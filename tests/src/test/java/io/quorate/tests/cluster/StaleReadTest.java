@@ -152,4 +152,49 @@ class StaleReadTest {
             Replicas.assertEqualState(cluster, shard);
         }
     }
+
+    /** The old leader's read gets a reply in its own term that was given before the election, and then one in the new term. */
+    @Tag("integration")
+    @Test
+    @RaftOnly("delays replies on Raft's streams")
+    void aReplyThatIsTooOldOrOfAnotherTermConfirmsNoRead() {
+        ProbeGate gate = new ProbeGate();
+        try (Partition partition = new Partition();
+                InProcessCluster cluster =
+                        new InProcessCluster(directory, List.of(Ledger::new), StaleReadTest::patientFirst)) {
+            cluster.intercept("n2", gate);
+            cluster.intercept("n3", gate);
+            ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
+            HostedShard old = cluster.shard("n1", shard);
+            LeaderEpoch.repeat(() -> {
+                partition.heal();
+                gate.set(ProbeGate.Mode.PASS, true);
+                PeerId first = cluster.peer("n1").id();
+                cluster.onLeader(shard, leader -> leader.membership().transferLeadership(first, PATIENCE));
+                LeaderEpoch epoch = new LeaderEpoch(old);
+                write(old, "old");
+                Replicas.awaitSameLsn(cluster, shard); // An entry that met the partition would end its stream.
+                gate.set(ProbeGate.Mode.DELAY_REPLY, true);
+                int delayed = gate.delayed();
+                Awaitility.await("both followers hold a reply back")
+                        .atMost(PATIENCE)
+                        .pollInSameThread()
+                        .until(() -> epoch.join(old.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE)) != null
+                                && gate.delayed() >= delayed + 2);
+                partition.isolate(first.toString());
+                successor(cluster, shard);
+                epoch.whileLeading(() -> assertThat(old.status().leads()).isTrue());
+            });
+            LeaderEpoch.repeat(() -> write(successor(cluster, shard), "new"));
+
+            gate.set(ProbeGate.Mode.PASS, false);
+            int released = gate.released();
+            assertThat(old.readBarrier(ReadConsistency.LINEARIZABLE, PATIENCE))
+                    .as("a stale read")
+                    .failsWithin(PATIENCE)
+                    .withThrowableThat()
+                    .withMessageContaining("is in term");
+            assertThat(gate.released()).as("the old reply came first").isGreaterThan(released);
+        }
+    }
 }

@@ -8,7 +8,6 @@ import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.net.silence.ConnectionUse;
 import io.quorate.statemachine.net.silence.WatchedChannels;
-import io.quorate.statemachine.raft.compat.RatisRoles;
 import io.quorate.statemachine.transport.EngineTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,6 +31,7 @@ import org.apache.ratis.thirdparty.io.grpc.Context;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Server;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.thirdparty.io.grpc.netty.GrpcSslContexts;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyChannelBuilder;
@@ -108,7 +108,7 @@ public final class GrpcWiring {
             Optional<TlsFiles> tls,
             GrpcServices.Customizer services,
             List<ServerServiceDefinition> own,
-            RatisRoles roles)
+            List<ServerInterceptor> innermost)
             throws SSLException {
         Parameters parameters = new Parameters();
         tls.ifPresent(files -> GrpcConfigKeys.TLS.setConf(
@@ -119,7 +119,8 @@ public final class GrpcWiring {
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, (builder, types) -> {
             context.ifPresent(builder::sslContext);
             if (types.contains(GrpcServices.Type.SERVER)) {
-                builder.addServices(own).intercept(roles);
+                builder.addServices(own);
+                innermost.forEach(builder::intercept);
             }
             return services.customize(builder, types);
         });

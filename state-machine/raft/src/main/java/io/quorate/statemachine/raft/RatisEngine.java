@@ -13,6 +13,7 @@ import io.quorate.statemachine.raft.group.RatisConnections;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatReceiver;
 import io.quorate.statemachine.raft.replication.CheckpointService;
+import io.quorate.statemachine.raft.replication.TermProbes;
 import io.quorate.statemachine.raft.scan.ClosedRaftLog;
 import io.quorate.statemachine.raft.scan.RaftLogScanner;
 import io.quorate.statemachine.raft.storage.PurgedSegments;
@@ -146,7 +147,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public void listen(List<ServerServiceDefinition> own) throws IOException {
-        Parameters parameters = GrpcWiring.parameters(config.tls(), services.get(), own, new RatisRoles(this::server));
+        Parameters parameters = GrpcWiring.parameters(
+                config.tls(), services.get(), own, List.of(new RatisRoles(this::server), new TermProbes(this::server)));
         sync.install(parameters);
         new RaftRecipientCheck(config.self()).install(parameters);
         nodes.share(parameters);

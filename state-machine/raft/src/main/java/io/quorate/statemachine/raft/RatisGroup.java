@@ -156,7 +156,8 @@ final class RatisGroup implements ConsensusGroup {
         machine.fetchWith(new CheckpointFetch(driver, view, host));
         Senders senders = new Senders(node.sendDelay(), new UnreadableLog(view, () -> host.checkpoint(group)));
         this.context = new RaftContext(view, driver.state(), driver.health(), senders, node);
-        this.probe = new ReadProbe(view, group, node.peers());
+        this.probe = new ReadProbe(view, group, node.peers(), senders);
+        senders.reportTo(probe);
         this.campaign = new Campaign(context);
         this.silence = new LeaderSilence(node.times(), view::leaderSilenceMillis, System.nanoTime());
         this.resignation = new Resignation(view, group, node.peers());
@@ -418,6 +419,7 @@ final class RatisGroup implements ConsensusGroup {
 
     /** Called every few milliseconds. */
     void tick(long nowNanos) {
+        probe.tick();
         if (context.state().isWitness()) {
             witness.look(nowNanos);
         }

@@ -1,18 +1,21 @@
 package io.quorate.statemachine.raft.group;
 
+import io.quorate.statemachine.raft.group.ReadQuorum.Verdict;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
-import io.quorate.topology.quorum.VoterSets;
 import io.quorate.wal.engine.GroupVoters;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Confirms, after reads have arrived, that this replica still leads, without any clock: it takes its term T and its commit index,
@@ -23,14 +26,28 @@ import java.util.concurrent.ConcurrentHashMap;
  * all that had been acknowledged was committed in T or before, and is covered by the commit index once that has reached an
  * entry of T (before, it may lag behind what the last leader acknowledged). Ratis' own ways are not used: see the guide.
  *
+ * <p>It asks on the streams of entries, and at first only the voters that confirmed the last round. A voter whose stream is closed,
+ * congested or silent gets a unary call. These choices affect only speed, because {@link ReadQuorum} alone decides.
+ *
  * <p>Thread-safe.
  */
-public final class ReadProbe {
+public final class ReadProbe implements FollowerStreams.Listener {
+    /** One round in so many asks all voters, to find the fastest majority again. */
+    static final int ROUNDS_PER_RACE = 32;
+
     private final GroupView view;
     private final UUID group;
     private final PeerCalls peers;
+    private final FollowerStreams streams;
+    private final List<Round> open = new CopyOnWriteArrayList<>();
+    private final AtomicLong rounds = new AtomicLong();
 
-    public ReadProbe(GroupView view, UUID group, PeerCalls peers) {
+    /** The voters that confirmed the last round. */
+    private volatile Set<PeerId> fastest = Set.of();
+
+    /** The caller must pass the replies on the streams to {@link #replied}, and must call {@link #tick}. */
+    public ReadProbe(GroupView view, UUID group, PeerCalls peers, FollowerStreams streams) {
+        this.streams = streams;
         this.view = view;
         this.group = group;
         this.peers = peers;
@@ -66,7 +83,7 @@ public final class ReadProbe {
                 its -> its.termAtIndex() == term || its.termAtIndex() == PeerCalls.PURGED ? its.flushedIndex() : -1);
     }
 
-    private void probe(CompletableFuture<Long> round) {
+    private void probe(CompletableFuture<Long> result) {
         long term = view.term();
         checkLeads(term);
         long committed = view.committedIndex();
@@ -75,16 +92,21 @@ public final class ReadProbe {
                     RejectReason.UNAVAILABLE, "the leader has not committed an entry of its own term yet; try again");
         }
         GroupVoters members = view.members(); // once: all that follows must be of one configuration
-        Votes votes = new Votes(round, term, committed, members.voters());
-        votes.add(view.self());
-        for (PeerId voter : members.voters().all()) {
-            Peer peer = members.peers().get(voter);
-            if (voter.equals(view.self())) {
-                continue;
-            } else if (peer == null) {
-                votes.fail(voter, "no address");
-            } else {
-                peers.logState(peer, group, -1).whenComplete((state, failure) -> votes.heard(voter, state, failure));
+        new Round(result, term, committed, members).begin();
+    }
+
+    @Override
+    public void replied(PeerId follower, long requestId, long term) {
+        for (Round round : open) {
+            round.update(quorum -> quorum.replied(follower, requestId, term));
+        }
+    }
+
+    /** Called every few milliseconds. A round that has lasted from one call to the next asks more voters, or in another way. */
+    public void tick() {
+        for (Round round : open) {
+            if (round.ticks.getAndIncrement() > 0) {
+                round.widen(true);
             }
         }
     }
@@ -95,59 +117,126 @@ public final class ReadProbe {
         }
     }
 
-    /** Answers of one round. */
-    private final class Votes {
-        private final CompletableFuture<Long> round;
+    /** One round. Its monitor guards the quorum and the two sets, and is never held while it sends or completes. */
+    private final class Round {
+        private final CompletableFuture<Long> result;
         private final long term;
         private final long committed;
-        private final VoterSets<PeerId> voters;
-        private final Set<PeerId> confirmed = new HashSet<>();
-        private final Map<PeerId, String> failed = new ConcurrentHashMap<>();
+        private final GroupVoters members;
+        private final ReadQuorum quorum;
+        private final Set<PeerId> probed = new HashSet<>();
+        private final Set<PeerId> called = new HashSet<>();
+        private final AtomicInteger ticks = new AtomicInteger();
 
-        Votes(CompletableFuture<Long> round, long term, long committed, VoterSets<PeerId> voters) {
-            this.round = round;
+        Round(CompletableFuture<Long> result, long term, long committed, GroupVoters members) {
+            this.result = result;
             this.term = term;
             this.committed = committed;
-            this.voters = voters;
+            this.members = members;
+            this.quorum = new ReadQuorum(view.self(), members.voters(), term, streams.nextRequestId());
         }
 
-        void heard(PeerId peer, PeerCalls.LogState state, Throwable failure) {
-            if (failure == null && state.term() == term) {
-                add(peer);
-            } else if (failure == null && state.term() > term) {
-                round.completeExceptionally(new ReadUnavailableException(
-                        RejectReason.NOT_LEADER, peer + " is in term " + state.term() + ", not in " + term));
-            } else {
-                fail(peer, failure == null ? "still in term " + state.term() : failure.getMessage());
+        void begin() {
+            if (quorum.verdict() != Verdict.OPEN) { // The leader is the only voter.
+                end();
+                return;
+            }
+            open.add(this);
+            if (rounds.getAndIncrement() % ROUNDS_PER_RACE == 0 || !probeFastest()) {
+                widen(false);
             }
         }
 
-        void add(PeerId peer) {
-            synchronized (this) {
-                confirmed.add(peer);
-                if (!voters.isMajority(confirmed)) {
-                    return;
+        /** Returns true if the voters that confirmed the last round are still a majority, and all were asked on their streams. */
+        private boolean probeFastest() {
+            Set<PeerId> chosen = fastest;
+            if (!members.voters().isMajority(chosen)) {
+                return false;
+            }
+            for (PeerId voter : chosen) {
+                if (!voter.equals(view.self()) && !(claim(probed, voter) && streams.probe(voter))) {
+                    call(voter);
+                    return false;
                 }
             }
+            return true;
+        }
+
+        /** Asks each awaited voter that was not asked yet. If the round is late, it also calls those that are silent on their streams. */
+        void widen(boolean late) {
+            Set<PeerId> awaited;
+            synchronized (this) {
+                awaited = quorum.awaited();
+            }
+            for (PeerId voter : awaited) {
+                if (claim(probed, voter) ? !streams.probe(voter) : late) {
+                    call(voter);
+                }
+            }
+        }
+
+        /** Returns true once for each voter, and only while the round is open. */
+        private synchronized boolean claim(Set<PeerId> asked, PeerId voter) {
+            return quorum.verdict() == Verdict.OPEN && asked.add(voter);
+        }
+
+        /** Asks by a unary call, which no entries delay and which always ends. */
+        private void call(PeerId voter) {
+            if (!claim(called, voter)) {
+                return;
+            }
+            logState(voter).whenComplete((state, failure) -> {
+                if (failure != null) {
+                    update(it -> it.failed(voter, String.valueOf(failure.getMessage())));
+                    return;
+                }
+                update(it -> it.answered(voter, state.term()));
+                if (state.term() == term) {
+                    streams.open(voter);
+                }
+            });
+        }
+
+        private CompletableFuture<PeerCalls.LogState> logState(PeerId voter) {
+            Peer peer = members.peers().get(voter);
+            try {
+                return peer == null
+                        ? CompletableFuture.failedFuture(new IllegalStateException("no address"))
+                        : peers.logState(peer, group, -1);
+            } catch (RuntimeException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+
+        void update(Consumer<ReadQuorum> event) {
+            boolean decided;
+            synchronized (this) {
+                boolean wasOpen = quorum.verdict() == Verdict.OPEN;
+                event.accept(quorum);
+                decided = wasOpen && quorum.verdict() != Verdict.OPEN;
+            }
+            if (decided) {
+                open.remove(this);
+                end();
+            }
+        }
+
+        /** The quorum does not change after its verdict. */
+        private void end() {
+            if (quorum.verdict() != Verdict.CONFIRMED) {
+                RejectReason reason =
+                        quorum.verdict() == Verdict.DEPOSED ? RejectReason.NOT_LEADER : RejectReason.UNAVAILABLE;
+                fastest = Set.of();
+                result.completeExceptionally(new ReadUnavailableException(reason, quorum.reason()));
+                return;
+            }
+            fastest = quorum.confirmed();
             try {
                 checkLeads(term);
-                round.complete(committed);
+                result.complete(committed);
             } catch (RuntimeException e) {
-                round.completeExceptionally(e);
+                result.completeExceptionally(e);
             }
-        }
-
-        private void fail(PeerId peer, String why) {
-            synchronized (this) {
-                failed.put(peer, String.valueOf(why));
-                Set<PeerId> possible = new HashSet<>(voters.all());
-                possible.removeAll(failed.keySet());
-                if (voters.isMajority(possible)) {
-                    return;
-                }
-            }
-            round.completeExceptionally(new ReadUnavailableException(
-                    RejectReason.UNAVAILABLE, "no majority of the voters answers; without " + failed));
         }
     }
 }

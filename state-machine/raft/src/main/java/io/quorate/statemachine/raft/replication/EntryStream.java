@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.replication;
 
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.transport.PeerEvents;
+import io.quorate.topology.PeerId;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
@@ -9,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcUtil;
@@ -17,6 +19,7 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -35,15 +38,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries a leader's entries to one follower, as a call of Ratis' own AppendEntries method. Unlike Ratis' stream, it can move to frames,
  * any thread can send on it without blocking, and it starts no timer for a request. Heartbeats and checkpoints stay with Ratis.
+ * The stream also carries the {@linkplain TermProbes probes} of reads, and reports each reply to them.
  *
  * <p>Thread-safe. A sender holds this object's monitor from reading the follower's next index until {@link #send} returns. The owner is
- * called without that monitor, except for {@link Owner#rewind} and {@link Owner#nextAfterRefusal}.
+ * called without that monitor, except for {@link Owner#rewind} and {@link Owner#nextAfterRefusal}. A sender may read the disk
+ * under that monitor, so probes and their replies never take it.
  */
 final class EntryStream {
     private static final Logger log = LoggerFactory.getLogger(EntryStream.class);
 
     /** Replies are requested in bulk, because each request to gRPC wakes its event loop. */
     private static final int REPLIES_PER_GRANT = 256;
+
+    /** A follower that owes so many replies to probes gets no more. */
+    private static final int MAX_PROBES = 4;
 
     /** The sender that decides what goes on the stream. */
     interface Owner extends LogAppender {
@@ -59,6 +67,9 @@ final class EntryStream {
     private final Owner owner;
     private final FollowerInfo follower;
     private final String followerId;
+    private final PeerId peer;
+    private final long term;
+    private final Senders senders;
     private final ClientInterceptor transport;
     private final GrpcServerMetrics metrics;
     private final int maxPending;
@@ -69,15 +80,20 @@ final class EntryStream {
     private final Map<Long, Request> pending = new ConcurrentHashMap<>();
 
     private volatile Optional<Call> current = Optional.empty();
-    private long nextCallId;
+
+    /** Whether reads have asked for a call while none was open. */
+    private volatile boolean wanted;
 
     /** Whether a failure was logged since the follower last accepted entries. */
     private final AtomicBoolean failing = new AtomicBoolean();
 
-    EntryStream(Owner owner, ClientInterceptor transport) {
+    EntryStream(Owner owner, Senders senders, ClientInterceptor transport) {
         this.owner = owner;
         this.follower = owner.getFollower();
         this.followerId = follower.getId().toString();
+        this.peer = PeerId.parse(followerId);
+        this.term = owner.getServer().getInfo().getCurrentTerm();
+        this.senders = senders;
         this.transport = transport;
         RaftProperties properties = owner.getServer().getRaftServer().getProperties();
         this.maxPending = GrpcConfigKeys.Server.leaderOutstandingAppendsMax(properties);
@@ -104,8 +120,33 @@ final class EntryStream {
                         || !open.get().call.isReady());
     }
 
-    synchronized long nextCallId() {
-        return nextCallId++;
+    PeerId peer() {
+        return peer;
+    }
+
+    long nextCallId() {
+        return senders.takeRequestId();
+    }
+
+    /** Asks the follower for its term. Returns false if no call is open, or if it is congested. */
+    boolean probe() {
+        Optional<Call> open = current;
+        return open.isPresent() && owner.isRunning() && open.get().probe();
+    }
+
+    /** Makes the sender's thread open a call, unless one is open. */
+    void openSoon() {
+        if (current.isEmpty() && !wanted) {
+            wanted = true;
+            owner.triggerHeartbeat();
+        }
+    }
+
+    synchronized void openIfWanted() {
+        if (wanted && current.isEmpty() && owner.isRunning()) {
+            open();
+        }
+        wanted = false;
     }
 
     /** Sends a request that has entries, and moves the follower's next index past them. */
@@ -124,7 +165,7 @@ final class EntryStream {
         follower.updateNextIndex(first + request.getEntriesCount());
         follower.updateLastRpcSendTime(false);
         deadline.sent(System.nanoTime());
-        current.get().call.sendMessage(request);
+        current.get().send(request);
     }
 
     private boolean open() {
@@ -158,9 +199,9 @@ final class EntryStream {
             Call stalled = current.get();
             current = Optional.empty();
             pending.clear();
-            stalled.call.cancel("the follower does not reply", null);
-        } else if (deadline.isIdle(nowNanos)) { // This frees the socket of an idle shard.
-            endCall();
+            stalled.cancel();
+        } else if (current.isPresent() && deadline.isIdle(nowNanos, current.get().probedNanos)) {
+            endCall(); // This frees the socket of an idle shard.
         }
     }
 
@@ -172,7 +213,7 @@ final class EntryStream {
 
     /** What was sent is still delivered. */
     synchronized void endCall() {
-        current.ifPresent(open -> open.call.halfClose());
+        current.ifPresent(Call::halfClose);
         current = Optional.empty();
         pending.clear();
     }
@@ -181,17 +222,46 @@ final class EntryStream {
         metrics.unregister();
     }
 
-    /** One call. Its events are ignored once it is no longer the current one. */
+    /** One call. Its events are ignored once it is no longer the current one. Its monitor orders what is sent, and is taken last. */
     private final class Call extends ClientCall.Listener<AppendEntriesReplyProto> {
         private final ManagedChannel channel;
         private final ClientCall<AppendEntriesRequestProto, AppendEntriesReplyProto> call;
         private volatile boolean accepted;
+        private final AtomicInteger unansweredProbes = new AtomicInteger();
+        private volatile long probedNanos = System.nanoTime();
+        private boolean ended;
+
+        /** Only the callbacks use it. */
         private long replies;
 
         Call(ManagedChannel channel) {
             this.channel = channel;
             this.call = transport.interceptCall(
                     RaftServerProtocolServiceGrpc.getAppendEntriesMethod(), CallOptions.DEFAULT, channel);
+        }
+
+        synchronized void send(AppendEntriesRequestProto request) {
+            call.sendMessage(request);
+        }
+
+        synchronized boolean probe() {
+            if (ended || unansweredProbes.get() >= MAX_PROBES || !call.isReady()) {
+                return false;
+            }
+            unansweredProbes.incrementAndGet();
+            probedNanos = System.nanoTime();
+            call.sendMessage(TermProbes.request(owner.getServer().getMemberId(), term, follower.getId(), nextCallId()));
+            return true;
+        }
+
+        synchronized void halfClose() {
+            ended = true;
+            call.halfClose();
+        }
+
+        synchronized void cancel() {
+            ended = true;
+            call.cancel("the follower does not reply", null);
         }
 
         private boolean isCurrent() {
@@ -207,6 +277,21 @@ final class EntryStream {
 
         @Override
         public void onMessage(AppendEntriesReplyProto reply) {
+            if (++replies % REPLIES_PER_GRANT == 0) {
+                call.request(REPLIES_PER_GRANT);
+            }
+            if (reply.getIsHearbeat()) {
+                unansweredProbes.decrementAndGet();
+            } else {
+                onEntriesReply(reply);
+            }
+            RaftRpcReplyProto header = reply.getServerReply();
+            if (header.getReplyId().equals(follower.getId().toByteString())) {
+                senders.replies().replied(peer, header.getCallId(), reply.getTerm());
+            }
+        }
+
+        private void onEntriesReply(AppendEntriesReplyProto reply) {
             boolean matched;
             synchronized (EntryStream.this) {
                 if (!isCurrent() || !owner.isRunning()) {
@@ -230,10 +315,6 @@ final class EntryStream {
             Request request = pending.remove(reply.getServerReply().getCallId());
             if (request != null) {
                 request.latency().stop();
-            }
-            replies++;
-            if (replies % REPLIES_PER_GRANT == 0) {
-                call.request(REPLIES_PER_GRANT);
             }
             deadline.replied(System.nanoTime(), request != null);
             accepted = reply.getResult() == AppendResult.SUCCESS;

@@ -102,7 +102,7 @@ public final class PromptAppenders implements RpcType {
             super(division, leader, follower);
             RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
             this.senders = shard.senders();
-            this.stream = new EntryStream(this, shard.node().entryTransport());
+            this.stream = new EntryStream(this, senders, shard.node().entryTransport());
             this.notices = new CommitNotices(senders.delayNanos());
             this.removal = new RemovalDelay(
                     division, follower.getId(), senders, shard.node().times().late());
@@ -146,6 +146,11 @@ public final class PromptAppenders implements RpcType {
             } finally {
                 stream.endCall();
             }
+        }
+
+        @Override
+        public EntryStream stream() {
+            return stream;
         }
 
         @Override
@@ -297,6 +302,7 @@ public final class PromptAppenders implements RpcType {
             finishTransfer(); // Ratis sends a heartbeat right after each transfer
             synchronized (stream) {
                 stream.expire(System.nanoTime());
+                stream.openIfWanted();
                 repeatWhatIsNotAcknowledged();
                 if (!heartbeat && !sendsOnlyHeartbeats() && getHeartbeatWaitTimeMs() > 0) {
                     sendEntries();

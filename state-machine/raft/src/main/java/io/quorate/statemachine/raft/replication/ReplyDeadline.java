@@ -31,8 +31,9 @@ final class ReplyDeadline {
         }
     }
 
-    boolean isIdle(long nowNanos) {
-        return unanswered == 0 && nowNanos - silentSinceNanos > SILENCE.first();
+    /** @param probedNanos when the call was opened, or last carried the probe of a read */
+    boolean isIdle(long nowNanos, long probedNanos) {
+        return unanswered == 0 && Math.min(nowNanos - silentSinceNanos, nowNanos - probedNanos) > SILENCE.first();
     }
 
     /** Returns true if the call has stalled. The caller must then cancel it. */

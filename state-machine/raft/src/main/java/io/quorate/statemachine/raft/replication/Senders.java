@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft.replication;
 
 import io.quorate.statemachine.raft.compat.FollowerCatchUp;
+import io.quorate.statemachine.raft.group.FollowerStreams;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.replication.Thrift.Progress;
 import io.quorate.topology.PeerId;
@@ -14,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -23,10 +25,12 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 
 /** What the senders from one shard's leader to its followers ({@link PromptAppenders}) have in common. Thread-safe. */
-public final class Senders {
+public final class Senders implements FollowerStreams {
     /** To one follower. */
     interface Sender extends LogAppender {
         Progress progress();
+
+        EntryStream stream();
 
         /** Describes a checkpoint transfer to the follower that keeps failing. */
         Optional<String> problem();
@@ -43,10 +47,52 @@ public final class Senders {
     private final UnreadableLog unreadable;
     private volatile long hurriedUntilNanos = System.nanoTime();
 
+    /** One sequence for all streams and terms, so that an id tells whether a request is older than a read. */
+    private final AtomicLong requestIds = new AtomicLong();
+
+    private volatile Listener replies = (follower, requestId, term) -> {};
+
     /** @param delay {@link io.quorate.statemachine.raft.RatisSettings#sendDelay} */
     public Senders(Duration delay, UnreadableLog unreadable) {
         this.delayNanos = delay.toNanos();
         this.unreadable = unreadable;
+    }
+
+    /** Sets where the replies on all streams are reported. */
+    public void reportTo(Listener listener) {
+        replies = listener;
+    }
+
+    Listener replies() {
+        return replies;
+    }
+
+    long takeRequestId() {
+        return requestIds.getAndIncrement();
+    }
+
+    @Override
+    public long nextRequestId() {
+        return requestIds.get();
+    }
+
+    @Override
+    public boolean probe(PeerId follower) {
+        return streamTo(follower).filter(EntryStream::probe).isPresent();
+    }
+
+    @Override
+    public void open(PeerId follower) {
+        streamTo(follower).ifPresent(EntryStream::openSoon);
+    }
+
+    private Optional<EntryStream> streamTo(PeerId follower) {
+        for (Sender sender : running) {
+            if (sender.stream().peer().equals(follower)) {
+                return Optional.of(sender.stream());
+            }
+        }
+        return Optional.empty();
     }
 
     long delayNanos() {

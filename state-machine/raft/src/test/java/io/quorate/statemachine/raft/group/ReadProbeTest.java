@@ -20,7 +20,7 @@ class ReadProbeTest {
     private final TestGroup group = new TestGroup("a", "b", "c");
     private final TestPeers peers = new TestPeers();
     private final ShardMetrics metrics = new ShardMetrics(new ShardId("s1"));
-    private final ReadProbe engine = new ReadProbe(group, UUID.randomUUID(), peers);
+    private final ReadProbe engine = new ReadProbe(group, UUID.randomUUID(), peers, new TestStreams());
     private final SharedRounds probe = SharedRounds.of(engine::readIndex, metrics::probed);
 
     private void confirm() {

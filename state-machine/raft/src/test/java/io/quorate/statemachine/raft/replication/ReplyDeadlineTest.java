@@ -13,11 +13,14 @@ class ReplyDeadlineTest {
     void silenceCountsFromTheFirstUnansweredRequest() {
         deadline.sent(0);
         deadline.replied(0, true);
-        assertThat(deadline.isIdle(31 * SECOND)).isTrue();
+        assertThat(deadline.isIdle(31 * SECOND, 0)).isTrue();
+        assertThat(deadline.isIdle(31 * SECOND, 2 * SECOND))
+                .as("reads use the call")
+                .isFalse();
         deadline.sent(40 * SECOND);
         deadline.sent(69 * SECOND);
         assertThat(deadline.expire(70 * SECOND)).isFalse();
-        assertThat(deadline.isIdle(71 * SECOND)).isFalse();
+        assertThat(deadline.isIdle(71 * SECOND, 0)).isFalse();
         assertThat(deadline.expire(71 * SECOND)).isTrue();
     }
 

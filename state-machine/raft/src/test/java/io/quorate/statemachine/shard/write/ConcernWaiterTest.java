@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.raft.group.ReadProbe;
 import io.quorate.statemachine.raft.group.TestGroup;
 import io.quorate.statemachine.raft.group.TestPeers;
+import io.quorate.statemachine.raft.group.TestStreams;
 import io.quorate.statemachine.shard.batch.PendingAppend;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.wal.log.AppendOutcome;
@@ -35,7 +36,10 @@ class ConcernWaiterTest {
     private final TestGroup group = new TestGroup("a", "b", "c");
     private final TestPeers peers = new TestPeers();
     private final ConcernWaiter waiter = new ConcernWaiter(
-            TestGroup.SELF, group::members, new ReadProbe(group, UUID.randomUUID(), peers)::durableOn, scheduler);
+            TestGroup.SELF,
+            group::members,
+            new ReadProbe(group, UUID.randomUUID(), peers, new TestStreams())::durableOn,
+            scheduler);
     private final Map<Long, AppendOutcome> answered = new ConcurrentHashMap<>();
     private final long now = System.nanoTime();
 
