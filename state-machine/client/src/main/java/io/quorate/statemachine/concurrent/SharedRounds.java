@@ -45,21 +45,21 @@ public final class SharedRounds {
                 lasted);
     }
 
-    /** The answer of a round that begins after this call. */
+    /** The answer of a round that begins after this call. Within {@link DeferredWakeups#during}, it begins after that work. */
     public CompletableFuture<Long> join() {
-        CompletableFuture<Long> first;
+        CompletableFuture<Long> joined;
         synchronized (this) {
-            if (running != null) {
-                if (next == null) {
-                    next = new CompletableFuture<>();
-                }
+            if (next != null) {
                 return next;
             }
-            running = new CompletableFuture<>();
-            first = running;
+            joined = new CompletableFuture<>();
+            next = joined;
+            if (running != null) {
+                return joined;
+            }
         }
-        start(Optional.of(first));
-        return first;
+        DeferredWakeups.wake(() -> start(next()));
+        return joined;
     }
 
     /** Rounds that end where they are started, as those of a single voter do, follow each other in a loop and not on the stack. */

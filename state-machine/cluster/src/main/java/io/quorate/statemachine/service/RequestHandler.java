@@ -3,6 +3,7 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.authority.GenerationFloor;
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.RouteJson;
@@ -107,7 +108,7 @@ final class RequestHandler {
         if (request instanceof AppendGroup group) {
             handleAppends(group);
         } else if (request instanceof QueryGroup group) {
-            handleQueries(group);
+            DeferredWakeups.during(() -> handleQueries(group)); // They then share one round of confirmation.
         } else if (request instanceof Locate locate) {
             handleLocate(locate);
         } else if (request instanceof Ping ping) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.group;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.concurrent.SharedRounds;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.peer.PeerCalls;
@@ -81,6 +82,20 @@ class ReadProbeTest {
                         .get("quorate.read.probe;shard=s1")
                         .getCount())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void theReadsOfOneMessageShareOneRoundThatBeginsAfterTheLast() {
+        List<CompletableFuture<Long>> reads = new ArrayList<>();
+        DeferredWakeups.during(() -> {
+            reads.add(probe.join());
+            reads.add(probe.join());
+            assertThat(peers.open()).isEmpty();
+        });
+        CompletableFuture<Long> later = probe.join();
+        confirm();
+        assertThat(reads).allMatch(CompletableFuture::isDone);
+        assertThat(later).isNotDone();
     }
 
     @Test
