@@ -1,4 +1,4 @@
-package io.quorate.failover;
+package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,7 @@ import io.quorate.failover.backup.ScheduleOps;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.rejoin.RejoinModule;
+import io.quorate.server.support.SupportOps;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
@@ -67,7 +68,8 @@ class AdminWireTest {
             RejoinModule.class,
             FailoverModule.class,
             OperationOps.class,
-            ArbiterProtocol.class);
+            ArbiterProtocol.class,
+            SupportOps.class);
 
     private record Message(String name, ObjectNode json) {}
 
