@@ -38,6 +38,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.awaitility.Awaitility;
@@ -116,6 +118,8 @@ class HttpAccessTest {
             operator PUT /api/v1/planner/spares/{node}
             operator DELETE /api/v1/planner/spares/{node}
             """;
+    private static final Pattern ROUTABLE =
+            Pattern.compile(".*\\{shard}/(keys|items|changes|query|entries|transactions).*");
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("io.quorate.audit");
     private static final ListAppender<ILoggingEvent> AUDITED = new ListAppender<>();
     private static final AccessToken TOKEN = AccessToken.generate();
@@ -212,9 +216,16 @@ class HttpAccessTest {
         }
     }
 
+    /** The route 'users' sends the key 'n1' to the shard 'orders'. */
     private static void checkTable(ApiCaller caller, String rank, int refusal) {
-        TABLE.lines().map(row -> row.split(" ")).forEach(row -> {
-            String path = row[2].replace("{shard}", "orders")
+        checkRows(caller, rank, refusal, "orders", TABLE.lines());
+        checkRows(caller, rank, refusal, "users", TABLE.lines().filter(ROUTABLE.asMatchPredicate()));
+    }
+
+    private static void checkRows(ApiCaller caller, String rank, int refusal, String name, Stream<String> rows) {
+        rows.map(row -> row.split(" ")).forEach(row -> {
+            String path = row[2].replace("{shard}", name)
+                    .replaceFirst("/(entries|query)$", "$0?key=n1")
                     .replace("{file}", "replication/topology")
                     .replace("/changes", "/changes?limit=0")
                     .replaceAll("\\{\\w+}", "n1");
@@ -375,8 +386,10 @@ class HttpAccessTest {
                 withCertificate
                         .get("shards/users/changes?limit=0&prefix=" + key)
                         .expect(read);
+                checkOtherDataRoutes(key, read == 200, write == 200);
             }
             withCertificate.get("shards/users/keys?limit=1").expect(403, "orders");
+            withCertificate.get("shards/users/items?limit=1").expect(403, "orders");
             withCertificate.get("shards/users/changes?limit=0").expect(403, "orders");
             withCertificate
                     .post(
@@ -392,6 +405,19 @@ class HttpAccessTest {
                         .certificateOnShards("ann", new ShardRoles(Map.of("users", AccessRole.WRITER)))
                         .build());
         withCertificate.get("shards/users/keys/a").expect(403, "low");
+    }
+
+    /** The shards are no gossip shards and the bodies are no commands, so an admitted request changes nothing. */
+    private static void checkOtherDataRoutes(String key, boolean reads, boolean writes) {
+        Map.of(
+                        withCertificate.get("shards/users/items/" + key), reads,
+                        withCertificate.get("shards/users/items?prefix=" + key), reads,
+                        withCertificate.post("shards/users/query?key=" + key, "{}"), reads,
+                        withCertificate.post("shards/users/items/" + key, "{'increment':1}"), writes,
+                        withCertificate.post("shards/users/entries?key=" + key, "{}"), writes)
+                .forEach((answer, admitted) -> assertThat(answer.status())
+                        .as("%s: %s", answer.response().request(), answer.text())
+                        .isIn(admitted ? List.of(400, 409) : List.of(403)));
     }
 
     /** The shard 'mine' does not exist, so an admitted request changes nothing. */

@@ -15,8 +15,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** The routes that pass raw commands and queries to a shard's application, whichever it is. */
 final class ApplicationApi {
-    static final Set<String> APPEND_PARAMETERS = Set.of("concern");
-    static final Set<String> QUERY_PARAMETERS = Set.of("consistency", "maxStalenessMillis", "after");
+    static final Set<String> APPEND_PARAMETERS = Set.of("concern", "key", "encoding");
+    static final Set<String> QUERY_PARAMETERS = Set.of("consistency", "maxStalenessMillis", "after", "key", "encoding");
 
     private ApplicationApi() {}
 
@@ -59,7 +59,8 @@ final class ApplicationApi {
         if (shard.isGossip() && !DataOptions.gossipToken(shard, call).equals(SessionToken.NONE)) {
             throw HttpProblem.invalid("a gossip shard takes 'after' only under /keys and /items");
         }
-        ReadConsistency consistency = shard.isGossip() ? ReadConsistency.EVENTUAL : DataOptions.consistency(call);
+        ReadConsistency consistency =
+                shard.isGossip() ? ReadConsistency.EVENTUAL : DataOptions.consistency(shard, call);
         ReadPreference preference = shard.isGossip() ? ReadPreference.PRIMARY : DataOptions.preference(consistency);
         return shard.client()
                 .query(call.body(), consistency, preference)

@@ -25,16 +25,20 @@ import java.util.function.Predicate;
  * What a watcher asks for, and the opening of its {@link ChangeStream}.
  *
  * @param after a position for each shard in the order of their names, which each shard checks; none to start now
+ * @param afterEnding what follows the positions in the watcher's id
  */
-record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePosition> after) {
+record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePosition> after, String afterEnding) {
     static final Set<String> PARAMETERS = Set.of("after", "prefix", "encoding", "slot", "limit");
 
     /** An id has a position for each shard, and must fit in a header that proxies accept. */
     private static final int MAX_SHARDS = 64;
 
+    /** Starts the end of an id that tells which of the watched keys had no shard. A position never has this letter. */
+    private static final String GAPS = ChangeStream.ID_SEPARATOR + "g";
+
     static CompletableFuture<HttpReply> ofShard(ShardTarget shard, HttpCall call) {
         AccessRole role = LogOps.CHANGES.role(shard.id().value());
-        return parse(call).open(List.of(shard), () -> call.reauthorize(role, shard.id()));
+        return parse(call).open(List.of(shard), "", () -> call.reauthorize(role, shard.id()));
     }
 
     static RoutedCall.Attempt ofRoute(HttpCall call) {
@@ -46,13 +50,18 @@ record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePositio
 
     private static ChangeRequest parse(HttpCall call) {
         // A client that reconnects repeats its URL, so the header is the newer position.
-        List<ChangePosition> after = HttpProblem.validated(() ->
-                call.header(EventText.LAST_EVENT_ID).filter(id -> !id.isEmpty()).or(() -> call.text("after")).stream()
-                        .flatMap(id -> Arrays.stream(id.split(ChangeStream.ID_SEPARATOR, -1)))
-                        .map(ChangePosition::parse)
-                        .toList());
+        Optional<String> last =
+                call.header(EventText.LAST_EVENT_ID).filter(id -> !id.isEmpty()).or(() -> call.text("after"));
+        String ending = last.filter(id -> id.contains(GAPS))
+                .map(id -> id.substring(id.indexOf(GAPS)))
+                .orElse("");
+        List<ChangePosition> after = HttpProblem.validated(() -> last.stream()
+                .map(id -> id.substring(0, id.length() - ending.length()))
+                .flatMap(id -> Arrays.stream(id.split(ChangeStream.ID_SEPARATOR, -1)))
+                .map(ChangePosition::parse)
+                .toList());
         long limit = call.number("limit", 0, Long.MAX_VALUE).orElse(Long.MAX_VALUE);
-        return new ChangeRequest(call, ByteEncoding.key(call, "prefix"), limit, after);
+        return new ChangeRequest(call, ByteEncoding.key(call, "prefix"), limit, after, ending);
     }
 
     private CompletableFuture<HttpReply> open(RoutedCall routed) {
@@ -80,7 +89,11 @@ record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePositio
                 throw startOver("route " + routed.name() + " has changed");
             }
         };
-        return all(targets).thenCompose(found -> open(found, check)).exceptionally(failure -> {
+        // A stream passes over the keys in the route's gaps, so its ids are void once a gap has a shard.
+        String ending = RouteScan.gaps(routed.route(), KvQuery.prefix(prefix))
+                .map(GAPS::concat)
+                .orElse("");
+        return all(targets).thenCompose(found -> open(found, ending, check)).exceptionally(failure -> {
             // A shard that was sealed a moment ago is still in the route. A new watcher waits for its halves.
             if (after.isEmpty()
                     && ApiErrors.translate(failure) instanceof HttpProblem problem
@@ -96,10 +109,10 @@ record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePositio
         return RouteScan.shardsOf(route, range).keySet().stream().sorted().toList();
     }
 
-    private CompletableFuture<HttpReply> open(List<ShardTarget> shards, Runnable check) {
+    private CompletableFuture<HttpReply> open(List<ShardTarget> shards, String idEnding, Runnable check) {
         shards.forEach(this::requireWatchable);
-        if (!after.isEmpty() && after.size() != shards.size()) {
-            throw startOver("the id is of other shards than those that have these keys now");
+        if (!after.isEmpty() && (after.size() != shards.size() || !afterEnding.equals(idEnding))) {
+            throw startOver("the id is of other shards or ranges than those that have these keys now");
         }
         ChangeFeeds feeds = shards.get(0).cluster().changes();
         List<ChangeFeed> joined = new ArrayList<>();
@@ -124,7 +137,7 @@ record ChangeRequest(HttpCall call, Bytes prefix, long limit, List<ChangePositio
                             }
                             return HttpReply.stream(EventText.CONTENT_TYPE, out -> {
                                 out.closed().thenRun(() -> joined.forEach(feeds::leave));
-                                new ChangeStream(sources, limit, out, check, feeds.senders()).start();
+                                new ChangeStream(sources, idEnding, limit, out, check, feeds.senders()).start();
                             });
                         },
                         call.executor());

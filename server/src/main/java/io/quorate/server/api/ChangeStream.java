@@ -114,6 +114,7 @@ final class ChangeStream {
     }
 
     private final List<Source> sources;
+    private final String idEnding;
     private final HttpStream out;
     private final Runnable check;
     private final Executor executor;
@@ -127,8 +128,9 @@ final class ChangeStream {
     private long sentNanos;
 
     /** @param check runs before each step, and throws if the stream may not go on */
-    ChangeStream(List<Source> sources, long limit, HttpStream out, Runnable check, Executor executor) {
+    ChangeStream(List<Source> sources, String idEnding, long limit, HttpStream out, Runnable check, Executor executor) {
         this.sources = List.copyOf(sources);
+        this.idEnding = idEnding;
         this.remaining = limit;
         this.out = out;
         this.check = check;
@@ -160,10 +162,10 @@ final class ChangeStream {
     /** Returns the id of the stream when one source has reached a position. */
     private String id(Source moved, ChangePosition position) {
         return sources.size() == 1
-                ? position.toString()
+                ? position + idEnding
                 : sources.stream()
                         .map(source -> (source == moved ? position : source.cursor.position()).toString())
-                        .collect(Collectors.joining(ID_SEPARATOR));
+                        .collect(Collectors.joining(ID_SEPARATOR, "", idEnding));
     }
 
     /** This event keeps the id of a watcher current while none of its keys change. */

@@ -94,8 +94,16 @@ public final class ClusterApi implements NodeModule {
                 routable(write("PUT", KEY, KeyApi.PUT_PARAMETERS, KeyApi::put), byKey(keyed(KeyApi::put))),
                 routable(write("DELETE", KEY, KeyApi.DELETE_PARAMETERS, KeyApi::delete), byKey(keyed(KeyApi::delete))),
                 routable(read("GET", "shards/{shard}/keys", KeyApi.LIST_PARAMETERS, KeyApi::list), KeyApi::listRoute),
-                write("POST", "shards/{shard}/entries", ApplicationApi.APPEND_PARAMETERS, ApplicationApi::append),
-                read("POST", "shards/{shard}/query", ApplicationApi.QUERY_PARAMETERS, ApplicationApi::query),
+                routable(
+                        write(
+                                "POST",
+                                "shards/{shard}/entries",
+                                ApplicationApi.APPEND_PARAMETERS,
+                                ApplicationApi::append),
+                        byKey(keyed(ApplicationApi::append))),
+                routable(
+                        read("POST", "shards/{shard}/query", ApplicationApi.QUERY_PARAMETERS, ApplicationApi::query),
+                        byKey(ApplicationApi::query)),
                 routable(
                         write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
                         TransactionApi::ofRoute),
@@ -108,10 +116,14 @@ public final class ClusterApi implements NodeModule {
                                 ChangeRequest.PARAMETERS,
                                 ChangeRequest::ofShard),
                         ChangeRequest::ofRoute),
-                read("GET", "shards/{shard}/items", ItemApi.LIST_PARAMETERS, ItemApi::list),
-                read("GET", ITEM, ItemApi.READ_PARAMETERS, ItemApi::get),
+                routable(
+                        read("GET", "shards/{shard}/items", ItemApi.LIST_PARAMETERS, ItemApi::list),
+                        ItemApi::listRoute),
+                routable(read("GET", ITEM, ItemApi.READ_PARAMETERS, ItemApi::get), byKey(ItemApi::get)),
                 // Only gossip shards have items, and they store no idempotency keys.
-                data("POST", ITEM, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, ItemApi::update));
+                routable(
+                        data("POST", ITEM, AccessRole.WRITER, Lane.KEYS, KeyApi.WRITE_PARAMETERS, ItemApi::update),
+                        byKey(ItemApi::update)));
     }
 
     private List<HttpRoute> clusterRoutes() {
@@ -208,10 +220,15 @@ public final class ClusterApi implements NodeModule {
         return (shard, call) -> operation.answer(shard.withKeyOf(call), call);
     }
 
-    private static RouteOperation byKey(DataOperation operation) {
+    private RouteOperation byKey(DataOperation operation) {
         return call -> {
+            if (call.bytes("key").isEmpty()) {
+                throw HttpProblem.invalid(ApiInput.shard(call)
+                        + " is a route, which finds the shard by a key; give that as the parameter 'key'");
+            }
             Bytes key = ByteEncoding.key(call, "key");
-            return routed -> routed.reach(routed.shardOf(key)).thenCompose(shard -> operation.answer(shard, call));
+            return routed -> routed.reach(routed.shardOf(key))
+                    .thenCompose(shard -> decoding(call, () -> operation.answer(shard, call)));
         };
     }
 

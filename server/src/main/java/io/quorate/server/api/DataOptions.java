@@ -90,7 +90,7 @@ final class DataOptions {
     }
 
     /** Returns the consistency of a read of a Raft or Paxos shard. */
-    static ReadConsistency consistency(HttpCall call) {
+    private static ReadConsistency consistency(HttpCall call) {
         ReadConsistency named = consistency(call, "linearizable");
         return call.number("after", 0, Long.MAX_VALUE)
                 .<ReadConsistency>map(ReadConsistency.After::new)

@@ -11,6 +11,7 @@ import io.quorate.statemachine.kv.client.KvWritten;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.statemachine.kv.client.SessionToken;
 import io.quorate.wal.log.Bytes;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,8 @@ final class ItemApi {
 
     private static final Map<String, KvItem.Type> TYPES = Map.of(
             "value", KvItem.Type.VALUE, "counter", KvItem.Type.COUNTER, "set", KvItem.Type.SET, "map", KvItem.Type.MAP);
+
+    private static final RouteScan<KvItem> ITEMS = new RouteScan<>(KvItem::key, ItemApi::bytesOf);
 
     record ItemsView(List<ItemView> items, String next) {}
 
@@ -61,17 +64,41 @@ final class ItemApi {
     }
 
     static CompletableFuture<HttpReply> list(ShardTarget shard, HttpCall call) {
+        return scan(shard, call, DataOptions.range(call))
+                .thenApplyAsync(page -> ApiJson.ok(view(page, ByteEncoding.of(call))), call.executor());
+    }
+
+    static RoutedCall.Attempt listRoute(HttpCall call) {
+        KvQuery.Range range = DataOptions.range(call);
+        boolean eventual = call.text("after").isEmpty();
+        return routed -> routed.page(ITEMS, range, eventual, (shard, part) -> scan(shard, call, part))
+                .thenApply(page -> ApiJson.ok(view(page, ByteEncoding.of(call))));
+    }
+
+    private static CompletableFuture<RouteScan.Page<KvItem>> scan(
+            ShardTarget shard, HttpCall call, KvQuery.Range range) {
         boolean conflicts = ApiInput.oneOf(
                 "conflicts", call.text("conflicts").orElse("false"), Map.of("true", true, "false", false));
         MultiMasterClient client = reader(shard, call);
-        KvQuery.Range range = DataOptions.range(call);
         CompletableFuture<KvReading> page = conflicts ? client.conflictsAsync(range) : client.pageAsync(range);
-        return page.thenApplyAsync(reading -> ApiJson.ok(view(reading, ByteEncoding.of(call))), call.executor());
+        return page.thenApply(reading -> new RouteScan.Page<>(reading.items(), reading.next()));
     }
 
-    private static ItemsView view(KvReading page, ByteEncoding encoding) {
+    private static long bytesOf(KvItem item) {
+        return Stream.of(
+                        List.of(item.key()),
+                        item.values().stream().map(KvItem.Version::value).toList(),
+                        item.set(),
+                        item.map().keySet(),
+                        item.map().values())
+                .flatMap(Collection::stream)
+                .mapToLong(Bytes::length)
+                .sum();
+    }
+
+    private static ItemsView view(RouteScan.Page<KvItem> page, ByteEncoding encoding) {
         return new ItemsView(
-                page.items().stream().map(item -> view(item, encoding)).toList(),
+                page.rows().stream().map(item -> view(item, encoding)).toList(),
                 page.next().map(ByteEncoding.BASE64URL::encode).orElse(null));
     }
 

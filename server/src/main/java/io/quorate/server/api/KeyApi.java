@@ -64,23 +64,26 @@ final class KeyApi {
     }
 
     static CompletableFuture<HttpReply> list(ShardTarget shard, HttpCall call) {
-        return reader(shard, call).pageAsync(DataOptions.range(call)).thenApplyAsync(KeyApi::page, call.executor());
+        return scan(shard, call, DataOptions.range(call)).thenApplyAsync(KeyApi::page, call.executor());
     }
 
     static RoutedCall.Attempt listRoute(HttpCall call) {
         KvQuery.Range range = DataOptions.range(call);
-        return routed -> {
-            RouteScan.shardsOf(routed.route(), range).keySet().forEach(routed::authorize);
-            return RouteScan.page(routed.route(), range, (id, part) -> routed.reach(id)
-                            .thenCompose(shard -> reader(shard, call).pageAsync(part))
-                            .thenApplyAsync(Function.identity(), call.executor()))
-                    .thenApply(KeyApi::page);
-        };
+        boolean eventual = call.text("consistency").equals(Optional.of("eventual"));
+        return routed -> routed.page(RouteScan.ENTRIES, range, eventual, (shard, part) -> scan(shard, call, part))
+                .thenApply(KeyApi::page);
     }
 
-    private static HttpReply page(KvResult.Page page) {
+    private static CompletableFuture<RouteScan.Page<KvEntry>> scan(
+            ShardTarget shard, HttpCall call, KvQuery.Range range) {
+        return reader(shard, call)
+                .pageAsync(range)
+                .thenApply(page -> new RouteScan.Page<>(page.entries(), page.next()));
+    }
+
+    private static HttpReply page(RouteScan.Page<KvEntry> page) {
         ByteEncoding base64 = ByteEncoding.BASE64URL;
-        List<EntryView> entries = page.entries().stream()
+        List<EntryView> entries = page.rows().stream()
                 .map(entry -> new EntryView(
                         base64.encode(entry.key()),
                         base64.encode(entry.value()),
@@ -139,7 +142,9 @@ final class KeyApi {
         Optional<String> token = written.receipt()
                 .map(receipt -> receipt.token().toString())
                 .or(() -> version.map(Object::toString))
-                .map(own -> shard.route().isPresent() ? new RouteToken(own, key).text() : own);
+                .map(own -> shard.route().isPresent()
+                        ? RouteToken.of(own, key, shard.id()).text()
+                        : own);
         return ApiJson.ok(new WrittenView(version.orElse(null), token.orElse(null), new TreeSet<>(written.missing())));
     }
 

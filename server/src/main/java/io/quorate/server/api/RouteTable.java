@@ -67,6 +67,14 @@ final class RouteTable {
         return running == null ? lookUp(name) : running.thenCompose(earlier -> lookUp(name));
     }
 
+    /** Like {@link #fresh}, but returns the known route if the metadata does not answer soon. */
+    CompletableFuture<Optional<Route>> freshOrKnown(ShardId name) {
+        return fresh(name)
+                .copy()
+                .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .exceptionally(failure -> peek(name));
+    }
+
     private long age(Known route) {
         return nanos.getAsLong() - route.atNanos();
     }

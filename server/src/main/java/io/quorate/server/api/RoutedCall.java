@@ -4,12 +4,16 @@ import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
@@ -52,6 +56,32 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
         return cluster.target(shard, call).thenApply(target -> target.through(route));
     }
 
+    /**
+     * Reads a page of all shards that a range reaches.
+     *
+     * @param eventual whether the page may lack acknowledged writes
+     */
+    <T> CompletableFuture<RouteScan.Page<T>> page(
+            RouteScan<T> scan,
+            KvQuery.Range range,
+            boolean eventual,
+            BiFunction<ShardTarget, KvQuery.Range, CompletableFuture<RouteScan.Page<T>>> reader) {
+        RouteScan.shardsOf(route, range).keySet().forEach(this::authorize);
+        // No shard would refuse a list that misses a range which was added to the route.
+        CompletableFuture<Route> confirmed =
+                eventual || RouteScan.gaps(route, range).isEmpty()
+                        ? CompletableFuture.completedFuture(route)
+                        : newest(cluster.routes().fresh(name));
+        return confirmed.thenCompose(current -> {
+            if (current != route && !RouteScan.agree(route, current, range)) {
+                throw new HttpProblem(503, ROUTE_CHANGED, "route " + name + " has changed; repeat the request");
+            }
+            return scan.page(route, range, (id, part) -> reach(id)
+                    .thenCompose(shard -> reader.apply(shard, part))
+                    .thenApplyAsync(Function.identity(), call.executor()));
+        });
+    }
+
     /** Tries the request, and waits for the end of a split that refuses it. */
     CompletableFuture<HttpReply> run(Attempt attempt) {
         return run(attempt, System.nanoTime() + HAND_OVER_NANOS);
@@ -69,7 +99,7 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
         });
     }
 
-    /** The same route is tried again too, because a split that is aborted leaves it as it was. */
+    /** The same route is tried again too, because a split that is aborted leaves it as it was, and needs no metadata to resume writes. */
     private CompletableFuture<HttpReply> retry(Attempt attempt, HttpProblem refusal, long deadlineNanos) {
         boolean waits = HANDING_OVER.contains(refusal.code());
         if (System.nanoTime() - deadlineNanos >= 0) {
@@ -78,16 +108,33 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
         }
         return new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, waits ? RETRY_MILLIS : 0, TimeUnit.MILLISECONDS)
-                .thenComposeAsync(paused -> cluster.routes().fresh(name), call.executor())
                 .thenComposeAsync(
-                        found -> {
-                            Route next = found.orElseThrow(
-                                    () -> new HttpProblem(404, "UNKNOWN_SHARD", "route " + name + " was removed"));
-                            if (!waits && next.equals(route)) {
-                                throw refusal;
-                            }
-                            return new RoutedCall(cluster, call, role, name, next).run(attempt, deadlineNanos);
-                        },
-                        call.executor());
+                        paused -> newest(
+                                waits
+                                        ? cluster.routes().freshOrKnown(name)
+                                        : cluster.routes().fresh(name)),
+                        call.executor())
+                .thenCompose(next -> {
+                    if (!waits && next.equals(route)) {
+                        throw refusal;
+                    }
+                    return new RoutedCall(cluster, call, role, name, next).run(attempt, deadlineNanos);
+                });
+    }
+
+    private CompletableFuture<Route> newest(CompletableFuture<Optional<Route>> lookup) {
+        return lookup.handleAsync(
+                (found, failure) -> {
+                    if (failure != null) {
+                        throw new HttpProblem(
+                                503,
+                                "METADATA_UNAVAILABLE",
+                                "the answer depends on the newest version of route " + name + ", which cannot be read: "
+                                        + Completions.cause(failure).getMessage());
+                    }
+                    return found.orElseThrow(
+                            () -> new HttpProblem(404, "UNKNOWN_SHARD", "route " + name + " was removed"));
+                },
+                call.executor());
     }
 }

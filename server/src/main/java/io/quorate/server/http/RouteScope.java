@@ -14,8 +14,15 @@ enum RouteScope {
     BODY;
 
     private static final String SHARD = "/api/v1/shards/{shard}";
-    private static final Set<String> ROUTABLE =
-            Set.of(SHARD + "/keys", SHARD + "/keys/{key...}", SHARD + "/transactions", SHARD + "/changes");
+    private static final Set<String> ROUTABLE = Set.of(
+            SHARD + "/keys",
+            SHARD + "/keys/{key...}",
+            SHARD + "/transactions",
+            SHARD + "/changes",
+            SHARD + "/items",
+            SHARD + "/items/{key...}",
+            SHARD + "/entries",
+            SHARD + "/query");
     private static final Map<String, RouteScope> OPERATOR_ROUTES = Map.of(
             "POST " + SHARD + "/slots",
             PATH,

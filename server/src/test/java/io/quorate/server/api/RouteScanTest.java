@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
-import io.quorate.statemachine.kv.KvResult;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.KeyRanges;
@@ -27,13 +26,13 @@ class RouteScanTest {
             IntStream.range(10, 60).mapToObj(key -> Bytes.utf8("" + key)).toList();
 
     /** Every shard has every key, with its own name as the value, and ends a page after seven of them. */
-    private static CompletableFuture<KvResult.Page> read(ShardId shard, KvQuery.Range range) {
+    private static CompletableFuture<RouteScan.Page<KvEntry>> read(ShardId shard, KvQuery.Range range) {
         List<Bytes> keys = KEYS.stream()
                 .filter(key -> key.compareTo(range.from()) >= 0)
                 .filter(key -> range.to().isEmpty() || key.compareTo(range.to().get()) < 0)
                 .toList();
         int limit = Math.min(7, range.limit());
-        return CompletableFuture.completedFuture(new KvResult.Page(
+        return CompletableFuture.completedFuture(new RouteScan.Page<>(
                 keys.stream()
                         .limit(limit)
                         .map(key -> new KvEntry(key, Bytes.utf8(shard.value()), 1))
@@ -46,10 +45,11 @@ class RouteScanTest {
         Optional<Bytes> next = Optional.of(range.from());
         for (int pages = 0; next.isPresent(); pages++) {
             assertThat(pages).isLessThanOrEqualTo(KEYS.size());
-            KvResult.Page page = RouteScan.page(route, range.continueAt(next.get()), RouteScanTest::read)
+            RouteScan.Page<KvEntry> page = RouteScan.ENTRIES
+                    .page(route, range.continueAt(next.get()), RouteScanTest::read)
                     .join();
-            assertThat(page.entries()).hasSizeLessThanOrEqualTo(range.limit());
-            all.addAll(page.entries());
+            assertThat(page.rows()).hasSizeLessThanOrEqualTo(range.limit());
+            all.addAll(page.rows());
             next = page.next();
         }
         return all;
@@ -78,6 +78,15 @@ class RouteScanTest {
         assertThat(RouteScan.shardsOf(RANGES, KvQuery.prefix(Bytes.utf8("1")))).containsOnlyKeys(A);
         assertThat(RouteScan.shardsOf(RANGES, KvQuery.prefix(Bytes.utf8("3")))).containsOnlyKeys(B);
         assertThat(RouteScan.shardsOf(RANGES, KvQuery.prefix(Bytes.utf8("36")))).isEmpty();
+    }
+
+    @Test
+    void theFingerprintOfGapsChangesWithThemAndIsAbsentWithout() {
+        Route narrower = new KeyRanges(List.of(new Range("", "2", A), new Range("2", "37", B), new Range("4", "", A)));
+        KvQuery.Range all = KvQuery.prefix(Bytes.EMPTY);
+        assertThat(RouteScan.gaps(RANGES, all)).isPresent().isNotEqualTo(RouteScan.gaps(narrower, all));
+        assertThat(RouteScan.gaps(RANGES, KvQuery.prefix(Bytes.utf8("2")))).isEmpty();
+        assertThat(RouteScan.gaps(new HashRing(List.of(A)), all)).isEmpty();
     }
 
     @Test

@@ -58,6 +58,13 @@ class RouteTableTest {
     }
 
     @Test
+    void aRequestThatWaitsForASplitGoesOnWithoutTheMetadata() {
+        CompletableFuture<Optional<Route>> waiting = table.freshOrKnown(NAME);
+        reads.get(1).completeExceptionally(ClusterGateway.notServing());
+        assertThat(waiting).isCompletedWithValue(OLD);
+    }
+
+    @Test
     void aFreshRouteIsNeverThatOfAnEarlierRead() {
         table.fresh(NAME);
         CompletableFuture<Optional<Route>> later = table.fresh(NAME);
