@@ -9,24 +9,35 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import io.quorate.server.support.LogTemplate;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Supplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.apache.ratis.protocol.RaftGroupId;
 
 /** Writes an event as one line of JSON. The line is ASCII, so no reader finds a line separator in it. */
 final class JsonLayout extends LayoutBase<ILoggingEvent> {
     private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
     private static final int EVENT_WORDS = 6;
 
-    private final NodeId node;
+    private static final Pattern RATIS_GROUP = Pattern.compile("group-\\p{XDigit}{12}");
 
-    JsonLayout(NodeId node) {
+    private final NodeId node;
+    private final Supplier<List<ShardDescriptor>> shards;
+
+    JsonLayout(NodeId node, Supplier<List<ShardDescriptor>> shards) {
         this.node = node;
+        this.shards = shards;
     }
 
     @Override
@@ -37,6 +48,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
         fields.put("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
         fields.put("node", node.value());
         template.flatMap(known -> shard(known, event.getArgumentArray()))
+                .or(() -> shardOfRatis(event))
                 .ifPresent(shard -> fields.put("shard", shard));
         fields.put("event", name(event, template));
         fields.put("logger", event.getLoggerName());
@@ -62,11 +74,33 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
         if (last instanceof ShardId shard) {
             return Optional.of(shard.value());
         }
+        if (last instanceof UUID group) {
+            return shardOf(RaftGroupId.valueOf(group).toString());
+        }
+        if (last instanceof RaftGroupId group) {
+            return shardOf(group.toString());
+        }
         if (!(last instanceof String text) || template.identities() == 1 && text.equals(node.value())) {
             return Optional.empty();
         }
         // The ids of peers have a dot, and addresses have a colon.
         return Optional.of(text.substring(text.indexOf('/') + 1)).filter(name -> name.matches("[\\w-]+"));
+    }
+
+    /** Ratis names a group in its message, or else in the name of its thread. */
+    private Optional<String> shardOfRatis(ILoggingEvent event) {
+        if (!event.getLoggerName().startsWith(LogSetup.RATIS)) {
+            return Optional.empty();
+        }
+        Matcher group = RATIS_GROUP.matcher(event.getFormattedMessage() + " " + event.getThreadName());
+        return group.find() ? shardOf(group.group()) : Optional.empty();
+    }
+
+    private Optional<String> shardOf(String ratisGroup) {
+        return shards.get().stream()
+                .filter(shard -> RaftGroupId.valueOf(shard.groupId()).toString().equals(ratisGroup))
+                .map(shard -> shard.shard().value())
+                .findFirst();
     }
 
     /** An event without a marker is named after the first words of its format, which hold no argument. */

@@ -92,9 +92,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
         boolean json = settings.format() == LogSettings.Format.JSON;
         ProcessLog log = new ProcessLog(context);
-        ConsoleAppender<ILoggingEvent> general = console(context, json ? new JsonLayout(node) : text(context, "%ex"));
+        ConsoleAppender<ILoggingEvent> general =
+                console(context, json ? new JsonLayout(node, log::shards) : text(context, "%ex"));
         ConsoleAppender<ILoggingEvent> forRatis =
-                console(context, json ? new JsonLayout(node) : text(context, "%ex{2}"));
+                console(context, json ? new JsonLayout(node, log::shards) : text(context, "%ex{2}"));
         attach(context, log.before(general), log.before(forRatis));
         log.setLevel(settings.level());
         context.putObject(NODE_LOG, log);

@@ -9,9 +9,11 @@ import ch.qos.logback.core.UnsynchronizedAppenderBase;
 import io.quorate.server.support.LogLevel;
 import io.quorate.server.support.NodeLog;
 import io.quorate.server.support.RecentLog;
+import io.quorate.topology.ShardDescriptor;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Sets the levels of a node's loggers, and copies the events that are printed into the recent log. */
 final class ProcessLog implements NodeLog {
@@ -19,6 +21,8 @@ final class ProcessLog implements NodeLog {
 
     private final LoggerContext loggers;
     private final RecentLog recent = new RecentLog();
+
+    private volatile Supplier<List<ShardDescriptor>> shards = List::of;
 
     ProcessLog(LoggerContext loggers) {
         this.loggers = loggers;
@@ -73,5 +77,14 @@ final class ProcessLog implements NodeLog {
     @Override
     public RecentLog recent() {
         return recent;
+    }
+
+    @Override
+    public void nameShards(Supplier<List<ShardDescriptor>> hosted) {
+        shards = hosted;
+    }
+
+    List<ShardDescriptor> shards() {
+        return shards.get();
     }
 }

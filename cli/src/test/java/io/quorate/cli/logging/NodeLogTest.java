@@ -9,11 +9,19 @@ import ch.qos.logback.core.spi.FilterReply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.server.support.LogLevel;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.util.List;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
@@ -22,15 +30,22 @@ class NodeLogTest {
     private static final String SENDER = "org.apache.ratis.grpc.server.GrpcLogAppender";
     private static final String FORGERY = "x\"}\n2026-01-01 ERROR forged\r" + (char) 0x2028 + (char) 0x85 + "end";
 
+    private static final ShardDescriptor ORDERS = new ShardDescriptor(
+            ClusterId.parse(UUID.randomUUID().toString()),
+            new ShardId("orders"),
+            Generation.FIRST,
+            "kv",
+            List.of(new Peer(PeerId.parse("n1.d2d313146fa15646"), "127.0.0.1:7001", Role.VOTER)));
+
     private final LoggerContext context = new LoggerContext();
+    private final JsonLayout layout = new JsonLayout(new NodeId("n1"), () -> List.of(ORDERS));
 
     private LoggingEvent event(String logger, Level level, Throwable failure, String format, Object... arguments) {
         return new LoggingEvent("test", context.getLogger(logger), level, format, failure, arguments);
     }
 
     private JsonNode json(String format, Object... arguments) throws IOException {
-        return new ObjectMapper()
-                .readTree(new JsonLayout(new NodeId("n1")).doLayout(event(OURS, Level.INFO, null, format, arguments)));
+        return new ObjectMapper().readTree(layout.doLayout(event(OURS, Level.INFO, null, format, arguments)));
     }
 
     @Test
@@ -50,9 +65,27 @@ class NodeLogTest {
     }
 
     @Test
+    void aGroupInALineOfRatisGivesTheShard() {
+        String member = "n1.d2d313146fa15646@" + RaftGroupId.valueOf(ORDERS.groupId());
+        LoggingEvent onItsThread = event(SENDER, Level.WARN, null, "failed");
+        onItsThread.setThreadName(member + "-StateMachineUpdater");
+        assertThat(List.of(
+                        event(SENDER, Level.WARN, null, "{}: failed", member),
+                        onItsThread,
+                        event(OURS, Level.WARN, null, "[{}] cannot step down", ORDERS.groupId())))
+                .map(layout::doLayout)
+                .allMatch(line -> line.contains("\"shard\":\"orders\""));
+        assertThat(List.of(
+                        event(SENDER, Level.WARN, null, "{}: failed", RaftGroupId.randomId()),
+                        event(OURS, Level.WARN, null, "cannot read {}", member)))
+                .map(layout::doLayout)
+                .noneMatch(line -> line.contains("\"shard\""));
+    }
+
+    @Test
     void quotedTextCannotForgeALine() throws IOException {
         LoggingEvent event = event(OURS, Level.WARN, new IOException(FORGERY), "cannot read {}", FORGERY);
-        String json = new JsonLayout(new NodeId("n1")).doLayout(event);
+        String json = layout.doLayout(event);
         assertThat(json.split("\\R")).hasSize(1);
         assertThat(new ObjectMapper().readTree(json).path("message").asText()).endsWith(FORGERY);
         assertThat(LogSetup.text(context, "%ex").doLayout(event).split("\\R"))

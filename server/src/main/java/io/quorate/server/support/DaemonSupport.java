@@ -27,6 +27,8 @@ public final class DaemonSupport implements NodeModule {
 
     @Override
     public void start(ModuleContext node) {
+        log.ifPresent(own -> own.nameShards(
+                () -> node.shards().all().stream().map(HostedShard::descriptor).toList()));
         node.serve(
                 SupportOps.DAEMON,
                 limit -> new SupportOps.DaemonReport(
