@@ -51,11 +51,7 @@ public final class SettingsInForce {
                 .map(shard -> shard.name() + " (" + shard.application() + ", "
                         + shard.engine().engine() + ")")
                 .toList()));
-        put(
-                "backupPlaces",
-                config.backupPlaces().stream()
-                        .map(SettingsInForce::withoutCredentials)
-                        .toList());
+        put("backupPlaces", config.backupPlaces());
         put("s3.endpoint", config.s3().endpoint().map(url -> withoutCredentials(url.toString())));
         put("s3.region", Optional.of(config.s3().region()).filter(region -> !region.isEmpty()));
     }
@@ -99,8 +95,11 @@ public final class SettingsInForce {
                         : value.toString());
     }
 
-    /** Removes the user information, the query and the fragment of a URL. A password may hold any character, even a slash. */
-    static String withoutCredentials(String place) {
-        return place.contains("://") ? place.replaceFirst("(?s)://.*@", "://").replaceFirst("(?s)[?#].*", "") : place;
+    /** Removes the user information, the query and the fragment of a URL. */
+    private static String withoutCredentials(String url) {
+        // An at sign after a question mark ends a password or is within a query, so either side of it may be secret.
+        return url.matches(".*[?#].*@.*")
+                ? url.replaceFirst("://.*", "://<omitted>")
+                : url.replaceFirst("://.*@", "://").replaceFirst("[?#].*", "");
     }
 }

@@ -179,6 +179,9 @@ class DebugBundleTest {
         nodes.process(2).terminate(TIMEOUT);
         nodes.kill(3);
         await().atMost(TIMEOUT).until(() -> field(events(1), "level").contains("debug"));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(events(1))
+                .filteredOn(event -> event.path("logger").asText().startsWith("org.apache.ratis"))
+                .anyMatch(event -> event.path("shard").asText().matches("meta|on-raft")));
         Path file = directory.resolve("bundle.zip");
         assertThat(as("writer", "debug bundle --save " + file).err()).contains("needs the role operator");
         assertThat(file).doesNotExist();
@@ -193,7 +196,7 @@ class DebugBundleTest {
         assertThat(files.get("n1/settings.txt")).contains("log.format: json", "s3.endpoint: http://127.0.0.1:1");
         assertThat(files.get("n1/log.txt")).contains("at " + nodes.address(3) + " cannot be reached");
         assertThat(files.get("n1/metrics.txt")).contains("quorate_heap_retained_ratio", "jvm_memory_bytes_used");
-        assertThat(files.get("n1/threads.txt")).contains("\"n1-timer");
+        assertThat(files.get("n1/threads.txt")).contains("\"n1-timer", "\"main\"", "@group-");
         assertThat(files.get("n1/jvm.txt")).contains("-Xmx");
 
         AccessToken token = credentials.token("operator");

@@ -45,6 +45,13 @@ class NodeCheckTest {
         assertThat(run.out())
                 .contains("log.level: warn", "memory: 224MiB", "s3.endpoint: https://s3.example.org")
                 .doesNotContain("secret");
+        assertThat(check(NODE + "backupPlaces: ['s3://bucket/team@site']\n").out())
+                .contains("[s3://bucket/team@site]");
+        assertRefused(NODE + "backupPlaces: ['s3://ann:secret@bucket']\n", 4, "s3://bucket/prefix");
+        assertThat(check(NODE + "s3: {endpoint: 'https://s3.example.org?token=secret@secret'}\n")
+                        .out())
+                .contains("s3.endpoint: https://<omitted>")
+                .doesNotContain("secret");
         assertRefused(NODE + "log: {level: loud}\n", 4, "only error, warn, info, debug");
         assertRefused(NODE + "log: {format: xml}\n", 4, "only text, json");
     }

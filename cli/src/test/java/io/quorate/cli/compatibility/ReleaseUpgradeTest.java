@@ -4,6 +4,7 @@ import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,7 @@ class ReleaseUpgradeTest {
         lead("n1");
         exchangeData(release, current, "new-leader");
         assertHealthOfOldNodes();
+        levelNine.ifPresent(newest -> assertBundleNamesOldNodes());
         upgrade("n2");
         lead("n3");
         exchangeData(current, release, "old-leader");
@@ -246,6 +248,13 @@ class ReleaseUpgradeTest {
                 .filteredOn(node -> node.has("release"))
                 .extracting(node -> node.path("node").asText())
                 .containsExactly("n1"));
+    }
+
+    private void assertBundleNamesOldNodes() {
+        CommandReply bundle = CommandReply.of("debug bundle --save @/bundle.zip --server " + servers, directory);
+        assertThat(bundle.status()).as("%s", bundle).isEqualTo(ExitCode.PARTLY.status());
+        assertThat(bundle.json().path("nodes")).hasSameSizeAs(NODES);
+        assertThat(bundle.json().findValuesAsText("reason")).containsExactly("older_release", "older_release");
     }
 
     private void awaitHealthy(Build build) {

@@ -3,7 +3,8 @@ package io.quorate.server.support;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
-import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -13,7 +14,10 @@ import java.lang.management.RuntimeMXBean;
 import java.lang.management.ThreadInfo;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -26,8 +30,10 @@ public final class RuntimeSupport implements NodeModule {
     private static final Pattern PLAIN_OPTION =
             Pattern.compile("-X(mx|ms|mn|ss)\\d+[kKmMgGtT]?|-XX:[+-]\\w+|-XX:\\w+=[\\d.]+[kKmMgGtT]?");
 
-    private static final String THREAD_PREFIXES =
-            "quorate|http|grpc|paxos|failover|arbiter|stripe|scrub|access-file|main";
+    /** The threads that no {@link ThreadOwner} makes. These names have no room for a word of an application. */
+    private static final Pattern LIBRARY_THREAD = Pattern.compile("(main|access-file|quorate-(port|frames)|http(-io)?"
+            + "|grpc-(default|nio|epoll)-(executor|boss-ELG|worker-ELG))(-\\d+){0,2}");
+
     private static final int MAX_FRAMES = 64;
 
     private final MetricsPage metrics;
@@ -44,7 +50,7 @@ public final class RuntimeSupport implements NodeModule {
                 limit -> new SupportOps.RuntimeReport(
                         Excerpt.head(jvm(), limit.bytes()),
                         Excerpt.head(metricLines(), limit.bytes()),
-                        Excerpt.head(threads(node.self().node()), limit.bytes())));
+                        Excerpt.head(threads(node.self()), limit.bytes())));
     }
 
     private static List<String> jvm() {
@@ -77,13 +83,19 @@ public final class RuntimeSupport implements NodeModule {
                 .toList();
     }
 
-    /** An application may name its threads after its requests, so only the names of the node's own threads are shown. */
-    static List<String> threads(NodeId node) {
-        Pattern own =
-                Pattern.compile("(" + Pattern.quote(node.value()) + "(?=[.-])|" + THREAD_PREFIXES + ")[\\w.@>-]*");
+    /** An application may name any thread after its requests, so only the names that the node or its libraries gave are shown. */
+    static List<String> threads(PeerId self) {
+        Pattern ratis = Pattern.compile(Pattern.quote(self.toString()) + "[\\w.@>-]*");
+        Map<Long, String> names = new HashMap<>();
+        for (Thread thread : Thread.getAllStackTraces().keySet()) {
+            ThreadOwner.givenName(thread)
+                    .or(() -> Optional.of(thread.getName())
+                            .filter(LIBRARY_THREAD.asMatchPredicate().or(ratis.asMatchPredicate())))
+                    .ifPresent(name -> names.put(thread.getId(), name));
+        }
         List<String> dump = new ArrayList<>();
         for (ThreadInfo thread : ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, MAX_FRAMES)) {
-            String name = own.matcher(thread.getThreadName()).matches() ? thread.getThreadName() : "<omitted>";
+            String name = names.getOrDefault(thread.getThreadId(), "<omitted>");
             StringBuilder text =
                     new StringBuilder("\"" + name + "\" #" + thread.getThreadId() + " " + thread.getThreadState());
             if (thread.getLockName() != null) {

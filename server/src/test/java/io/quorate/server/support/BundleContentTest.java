@@ -7,7 +7,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class BundleContentTest {
@@ -85,14 +88,28 @@ class BundleContentTest {
     @Test
     void aThreadOfAnApplicationShowsItsStackButNotItsName() {
         String name = Thread.currentThread().getName();
-        Thread.currentThread().setName("http-1 customer=secret");
         try {
-            assertThat(String.join("", RuntimeSupport.threads(new NodeId("n1"))))
-                    .contains("BundleContentTest")
-                    .doesNotContain("secret");
+            for (String chosen : List.of("http-1 customer=secret", "http-secret", "maintenance-secret", "n1-secret")) {
+                Thread.currentThread().setName(chosen);
+                assertThat(threads()).contains("BundleContentTest").doesNotContain("secret");
+            }
         } finally {
             Thread.currentThread().setName(name);
         }
+    }
+
+    @Test
+    void aThreadOfTheNodeKeepsItsNameWhenAnApplicationRenamesIt() throws Exception {
+        FutureTask<String> dump = new FutureTask<>(() -> {
+            Thread.currentThread().setName("n1-apply-secret");
+            return threads();
+        });
+        new ThreadOwner().task("n1-apply-1", ThreadOwner.Stop.FINISH, dump).start();
+        assertThat(dump.get(1, TimeUnit.MINUTES)).contains("\"n1-apply-1\"").doesNotContain("secret");
+    }
+
+    private static String threads() {
+        return String.join("", RuntimeSupport.threads(PeerId.parse("n1.d2d313146fa15646")));
     }
 
     @Test

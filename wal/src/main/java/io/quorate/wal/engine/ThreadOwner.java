@@ -136,6 +136,11 @@ public final class ThreadOwner {
         return work -> task(prefix + "-" + number.incrementAndGet(), stop, work);
     }
 
+    /** Returns the name that an owner gave to a thread, even if its work has renamed it; nothing for any other thread. */
+    public static Optional<String> givenName(Thread thread) {
+        return thread instanceof Owned owned ? Optional.of(owned.givenName) : Optional.empty();
+    }
+
     public boolean isStopped() {
         return stopped;
     }
@@ -239,10 +244,12 @@ public final class ThreadOwner {
 
     /** The owner knows a thread from its start, so one that is never started needs no cleanup. */
     private final class Owned extends Thread {
+        private final String givenName;
         private final Stop stop;
 
         Owned(String name, Stop stop, Runnable work) {
             super(work, name);
+            this.givenName = name;
             this.stop = stop;
             setDaemon(true);
         }
