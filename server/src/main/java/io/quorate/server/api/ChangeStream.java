@@ -15,7 +15,6 @@ import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -37,44 +36,31 @@ final class ChangeStream {
     private static final long RETRY_MILLIS = 100;
     private static final long HEARTBEAT_NANOS = Duration.ofSeconds(4).toNanos();
 
-    /**
-     * An idle shard confirms its position with a majority after each long poll. Without that, the stream outlasts an election but then
-     * ends, because another node may be able to reach the shard.
-     */
-    private static final Duration OUTAGE = Duration.ofSeconds(9);
-
     /** One shard of a stream. */
     static final class Source {
         private final ShardId shard;
         private final boolean routed;
         private final ChangeFeed feed;
         private final ChangeCursor cursor;
+        private final WatchOutage outage;
 
         /** The reference is soft, so that a watcher that stalls pins no page. */
         private Optional<CompletableFuture<SoftReference<ChangePage>>> read = Optional.empty();
-
-        /** When it first asked for the page that it has not got yet. */
-        private OptionalLong askedNanos = OptionalLong.empty();
 
         Source(ShardId shard, boolean routed, ChangeFeed feed, ChangeCursor cursor) {
             this.shard = shard;
             this.routed = routed;
             this.feed = feed;
             this.cursor = cursor;
+            this.outage = new WatchOutage(System::nanoTime, feed::answeredNanos);
         }
 
         private CompletableFuture<SoftReference<ChangePage>> ask() {
             if (read.isEmpty()) {
-                askedNanos = OptionalLong.of(askedNanos.orElseGet(System::nanoTime));
+                outage.asked();
                 read = Optional.of(feed.after(cursor.position()).thenApply(SoftReference::new));
             }
             return read.orElseThrow();
-        }
-
-        /** A read may also wait for those of other watchers, whose answers show that the shard can be reached. */
-        private long nanosUntilOutage() {
-            long now = System.nanoTime();
-            return OUTAGE.toNanos() - Math.min(now - askedNanos.orElse(now), now - feed.answeredNanos());
         }
 
         /** Returns the page that has arrived, if any, and throws if the stream must end. */
@@ -85,18 +71,18 @@ final class ChangeStream {
                 try {
                     Optional<ChangePage> page =
                             Optional.ofNullable(answer.join().get());
-                    askedNanos = page.isPresent() ? OptionalLong.empty() : askedNanos;
+                    page.ifPresent(arrived -> outage.received());
                     return page;
                 } catch (CompletionException e) {
                     tolerate(e);
                 }
             }
-            if (nanosUntilOutage() <= 0) {
+            if (outage.nanosLeft() <= 0) {
                 throw new HttpProblem(
                         503,
                         "NO_ANSWER",
-                        "this node has not reached a majority of shard " + shard + " for " + OUTAGE.toSeconds()
-                                + " s; resume at another node");
+                        "this node has not reached a majority of shard " + shard + " for "
+                                + WatchOutage.LIMIT.toSeconds() + " s; resume at another node");
             }
             return Optional.empty();
         }
@@ -105,7 +91,7 @@ final class ChangeStream {
         private void tolerate(CompletionException failure) {
             if (!(failure.getCause() instanceof AdminException named
                     && (Attempts.mayPass(named)
-                            || routed && named.error().equals("STANDBY") && nanosUntilOutage() > 0))) {
+                            || routed && named.error().equals("STANDBY") && outage.nanosLeft() > 0))) {
                 throw failure;
             }
             read = Optional.of(new CompletableFuture<SoftReference<ChangePage>>()
@@ -192,7 +178,8 @@ final class ChangeStream {
         }
         List<Source> wanted = isBetweenEvents() ? sources : List.of(sources.get(turn));
         CompletableFuture<?>[] reads = wanted.stream().map(Source::ask).toArray(CompletableFuture<?>[]::new);
-        long waitNanos = wanted.stream().mapToLong(Source::nanosUntilOutage).reduce(HEARTBEAT_NANOS, Math::min);
+        long waitNanos =
+                wanted.stream().mapToLong(source -> source.outage.nanosLeft()).reduce(HEARTBEAT_NANOS, Math::min);
         CompletableFuture.anyOf(reads)
                 .orTimeout(Math.max(0, waitNanos), TimeUnit.NANOSECONDS)
                 .handleAsync((any, seenByPoll) -> chunk(), executor)
