@@ -150,7 +150,8 @@ class DeploymentFilesTest {
                 .isEqualTo(objects.get("Service").at("/spec/selector"));
         assertThat(service.at("/spec/publishNotReadyAddresses").asBoolean()).isFalse();
         assertThat(Files.readString(Path.of("../docs/install.md")))
-                .contains("DNS:" + service.at("/metadata/name").asText() + ".default.svc.cluster.local");
+                .contains("DNS:" + service.at("/metadata/name").asText() + ".default.svc.cluster.local")
+                .contains("DNS:" + objects.get("Service").at("/metadata/name").asText() + ".default.svc.cluster.local");
     }
 
     @Test
