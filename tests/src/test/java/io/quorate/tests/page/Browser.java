@@ -18,6 +18,7 @@ import org.awaitility.core.ThrowingRunnable;
 import org.openqa.selenium.By;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.WebDriverException;
+import org.openqa.selenium.WindowType;
 import org.openqa.selenium.chrome.ChromeDriverService;
 import org.openqa.selenium.chrome.ChromeOptions;
 import org.openqa.selenium.interactions.Actions;
@@ -29,23 +30,35 @@ import org.openqa.selenium.remote.RemoteWebDriver;
  * Selenium Manager, which downloads browsers, never runs. Elements are named by CSS selectors.
  */
 final class Browser implements AutoCloseable {
+    private static final String PACKAGES = "chromium chromium-driver";
+
     private final ChromeDriverService service;
     private final RemoteWebDriver driver;
     private String origin;
 
     Browser() throws IOException {
+        this("", false);
+    }
+
+    /** Opens a browser that finds one name at the loopback address, and accepts any certificate. */
+    Browser(String host) throws IOException {
+        this("MAP " + host + " 127.0.0.1, ", true);
+    }
+
+    private Browser(String hostRules, boolean anyCertificate) throws IOException {
         ChromeOptions options = new ChromeOptions()
-                .setBinary(onPath("chromium"))
+                .setBinary(onPath("chromium", PACKAGES))
                 .addArguments("--headless", "--disable-gpu", "--disable-quic", "--no-first-run", "--disable-sync")
                 .addArguments("--disable-background-networking", "--disable-component-update", "--no-proxy-server")
-                .addArguments("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
+                .addArguments("--host-resolver-rules=" + hostRules + "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")
                 .addArguments("--disable-dev-shm-usage", "--window-size=1280,1600");
         if (new UnixSystem().getUid() == 0) {
             options.addArguments("--no-sandbox");
         }
+        options.setAcceptInsecureCerts(anyCertificate);
         options.setCapability("goog:loggingPrefs", Map.of("browser", "ALL", "performance", "ALL"));
         service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(onPath("chromedriver"))
+                .usingDriverExecutable(onPath("chromedriver", PACKAGES))
                 .build();
         service.start();
         try {
@@ -56,13 +69,14 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private static File onPath(String program) {
-        return Stream.of(System.getenv("PATH").split(File.pathSeparator))
+    /** Also looks in {@code /usr/sbin}, which Debian puts only on root's PATH. */
+    static File onPath(String program, String packages) {
+        return Stream.concat(Stream.of(System.getenv("PATH").split(File.pathSeparator)), Stream.of("/usr/sbin"))
                 .map(directory -> new File(directory, program))
                 .filter(file -> file.isFile() && file.canExecute())
                 .findFirst()
                 .orElseThrow(() -> new IllegalStateException(
-                        program + " is not on the PATH. On Debian, run: apt-get install chromium chromium-driver"));
+                        program + " is not on the PATH. On Debian, run: apt-get install " + packages));
     }
 
     /** Opens the page at a loopback port, and discards the logs of earlier pages. */
@@ -72,6 +86,19 @@ final class Browser implements AutoCloseable {
         log("performance");
         origin = "http://127.0.0.1:" + port;
         driver.get(origin + TopologyPage.PATH);
+    }
+
+    /** Opens an empty tab, switches to it and returns its handle. */
+    String newTab() {
+        return driver.switchTo().newWindow(WindowType.TAB).getWindowHandle();
+    }
+
+    void switchTo(String tab) {
+        driver.switchTo().window(tab);
+    }
+
+    void visit(String url) {
+        driver.get(url);
     }
 
     /** Returns the visible text of each match, read at one instant. */

@@ -1,2 +1,2 @@
-/** The topology page in a real browser: on node processes, and on generated answers for states that are costly to produce. */
+/** Tests in a real browser: the topology page on node processes and on generated answers, and watchers behind load balancers. */
 package io.quorate.tests.page;
