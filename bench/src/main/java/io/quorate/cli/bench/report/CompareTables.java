@@ -36,7 +36,9 @@ public final class CompareTables {
         }
         parts.add(LEGEND);
         parts.add("- " + String.join("\n- ", result.conditions()));
-        parts.addAll(result.warnings());
+        if (!result.warnings().isEmpty()) {
+            parts.add(String.join("\n", result.warnings()));
+        }
         parts.addAll(result.problems());
         return String.join("\n\n", parts);
     }
