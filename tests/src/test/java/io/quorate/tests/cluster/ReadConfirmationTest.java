@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.tests.cluster.ProbeGate.Mode;
 import io.quorate.topology.ShardDescriptor;
@@ -56,6 +57,11 @@ class ReadConfirmationTest {
 
             set(Mode.PASS, false);
             read(1500); // This is more than the replies that a call grants at first.
+            assertThat(leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
+                            .thenApply(lsn -> DeferredWakeups.isDeferring())
+                            .join())
+                    .as("wake-ups wait for a caller's callback")
+                    .isFalse();
             set(Mode.LEAVE_TO_RATIS, false);
             read(100);
             byAWriteAlone();

@@ -43,6 +43,11 @@ public final class DeferredWakeups {
         }
     }
 
+    /** Returns true within {@link #during}. What is requested there has callbacks that do not block, so they can be batched as well. */
+    public static boolean isDeferring() {
+        return PENDING.get() != null;
+    }
+
     /** Runs a wake-up now, or at the end of the enclosing {@link #during}. It must not throw. */
     public static void wake(Runnable wakeup) {
         List<Runnable> pending = PENDING.get();

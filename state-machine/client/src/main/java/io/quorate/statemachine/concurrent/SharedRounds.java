@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /**
  * Asks others for an index, once for all who wait: those who come during a round wait for the next, since what the running one answers may
- * be older than their question. Thread-safe.
+ * be older than their question. A callback that may block must run {@link DeferredWakeups#outside}. Thread-safe.
  */
 public final class SharedRounds {
     /** Beyond the time in which every question ends: a round must never stand in the way of all later ones. */
@@ -37,7 +37,7 @@ public final class SharedRounds {
         return new SharedRounds(
                 answer -> question.get().whenComplete((index, failure) -> {
                     if (failure == null) {
-                        answer.complete(index);
+                        DeferredWakeups.during(() -> answer.complete(index));
                     } else {
                         answer.completeExceptionally(failure);
                     }
@@ -78,7 +78,7 @@ public final class SharedRounds {
         answer.whenComplete((index, failure) -> {
             lasted.accept(System.nanoTime() - began);
             if (!passedOn.compareAndSet(false, true)) {
-                start(next());
+                DeferredWakeups.wake(() -> start(next()));
             }
         });
         answer.orTimeout(LONGEST_ROUND_SECONDS, TimeUnit.SECONDS);

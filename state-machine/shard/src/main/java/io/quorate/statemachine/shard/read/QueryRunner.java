@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.read;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -32,15 +33,23 @@ public final class QueryRunner {
     /** Answers that are given together: whoever writes them to a client wakes up once for many. */
     private static final int TOGETHER = 128;
 
-    private record Waiting(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer) {}
+    private record Waiting(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {}
 
     /** One of result and failure is null. */
-    private record Answered(CompletableFuture<QueryResult> answer, QueryResult result, Throwable failure) {
+    private record Answered(Waiting asked, QueryResult result, Throwable failure) {
         void give() {
-            if (failure == null) {
-                answer.complete(result);
+            if (asked.batched()) {
+                complete();
             } else {
-                answer.completeExceptionally(failure);
+                DeferredWakeups.outside(this::complete);
+            }
+        }
+
+        private void complete() {
+            if (failure == null) {
+                asked.answer().complete(result);
+            } else {
+                asked.answer().completeExceptionally(failure);
             }
         }
     }
@@ -76,11 +85,16 @@ public final class QueryRunner {
      * @param answer fails with what the application throws, or with {@link ReadUnavailableException}
      */
     public void ask(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer) {
-        queue.add(new Waiting(query, deadlineNanos, answer));
+        ask(query, deadlineNanos, answer, DeferredWakeups.isDeferring());
+    }
+
+    /** @param batched true if the answer's callbacks never block, so that the wake-ups of other answers may wait for them */
+    void ask(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {
+        queue.add(new Waiting(query, deadlineNanos, answer, batched));
         if (closed) {
             refuseAll();
         } else if (runners.get() == 0 && runners.compareAndSet(0, 1)) {
-            begin();
+            DeferredWakeups.wake(this::begin);
         }
     }
 
@@ -140,19 +154,25 @@ public final class QueryRunner {
 
     private Answered answer(Waiting waiting) {
         if (closed) {
-            return new Answered(waiting.answer(), null, closing());
+            return new Answered(waiting, null, closing());
         }
         if (waiting.deadlineNanos() - System.nanoTime() <= 0) {
-            return new Answered(waiting.answer(), null, late());
+            return new Answered(waiting, null, late());
         }
         try {
-            return new Answered(waiting.answer(), application.apply(waiting.query()), null);
+            return new Answered(waiting, application.apply(waiting.query()), null);
         } catch (RuntimeException | Error failure) { // of the application: it fails that query, and no thread of ours
-            return new Answered(waiting.answer(), null, closed ? interrupted(failure) : failure);
+            return new Answered(waiting, null, closed ? interrupted(failure) : failure);
         }
     }
 
     private void give() {
+        if (!answered.isEmpty()) {
+            DeferredWakeups.during(this::giveEach);
+        }
+    }
+
+    private void giveEach() {
         Answered next;
         while ((next = answered.poll()) != null) {
             next.give();

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.read;
 
 import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.concurrent.SharedRounds;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.shard.LeaseGate;
@@ -64,9 +65,10 @@ public final class ShardReads {
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
         long deadline = System.nanoTime() + timeout.toNanos();
         CompletableFuture<QueryResult> answer = new CompletableFuture<>();
+        boolean batched = DeferredWakeups.isDeferring();
         readBarrier(consistency, deadline).whenComplete((lsn, failure) -> {
             if (failure == null) {
-                queries.ask(query, deadline, answer);
+                queries.ask(query, deadline, answer, batched);
             } else {
                 answer.completeExceptionally(Completions.cause(failure));
             }
@@ -228,10 +230,13 @@ public final class ShardReads {
         }
         WaitingRead read = new WaitingRead(deadlineNanos, new CompletableFuture<>());
         waitingReads.add(read);
+        boolean batched = DeferredWakeups.isDeferring();
         round.whenComplete((index, failure) -> {
             waitingReads.remove(read);
-            if (failure == null) {
+            if (failure == null && batched) {
                 read.index().complete(index);
+            } else if (failure == null) {
+                DeferredWakeups.outside(() -> read.index().complete(index));
             } else {
                 read.index().completeExceptionally(failure);
             }

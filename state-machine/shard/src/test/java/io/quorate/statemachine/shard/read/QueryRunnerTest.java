@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.read;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -81,6 +82,31 @@ class QueryRunnerTest {
         assertThat(handedOver).isEmpty();
         ask("another one");
         assertThat(handedOver).hasSize(1);
+    }
+
+    @Test
+    void theQueriesOfAMessageStartTogetherAndTheirAnswersCauseWakeupsOnlyAtTheEnd() {
+        List<String> events = new ArrayList<>();
+        DeferredWakeups.during(() -> {
+            ask("first").thenRun(() -> DeferredWakeups.wake(() -> events.add("writer woken")));
+            ask("second").thenRun(() -> events.add("second answered"));
+            assertThat(handedOver).isEmpty();
+        });
+        runOne();
+        assertThat(events).containsExactly("second answered", "writer woken");
+    }
+
+    @Test
+    void noWakeupWaitsForTheCallbackOfAnEmbeddedCaller() {
+        List<String> events = new ArrayList<>();
+        DeferredWakeups.during(
+                () -> ask("client").thenRun(() -> DeferredWakeups.wake(() -> events.add("writer woken"))));
+        ask("embedded").thenRun(() -> {
+            DeferredWakeups.wake(() -> events.add("its own wake-up"));
+            events.add("callback ends");
+        });
+        runOne();
+        assertThat(events).containsExactly("writer woken", "its own wake-up", "callback ends");
     }
 
     @Test
