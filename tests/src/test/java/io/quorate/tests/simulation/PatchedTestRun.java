@@ -16,12 +16,13 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Runs a test method of any module against a patched class. It takes a JVM of its own, because native libraries cannot be loaded twice.
- * Of JUnit's features it supports {@code BeforeEach} and {@code TempDir}.
+ * Of JUnit's features it supports {@code BeforeAll} or {@code BeforeEach}, and {@code TempDir}.
  *
  * @param module the module whose tests contain the class
  * @param className the test class's qualified name
@@ -88,7 +89,9 @@ record PatchedTestRun(String module, String className) {
         }
         List<Method> all = Arrays.asList(type.getDeclaredMethods());
         for (Method method : Stream.concat(
-                        all.stream().filter(each -> each.isAnnotationPresent(BeforeEach.class)),
+                        all.stream()
+                                .filter(each -> each.isAnnotationPresent(BeforeAll.class)
+                                        || each.isAnnotationPresent(BeforeEach.class)),
                         all.stream().filter(each -> each.getName().equals(name)))
                 .toList()) {
             method.setAccessible(true);

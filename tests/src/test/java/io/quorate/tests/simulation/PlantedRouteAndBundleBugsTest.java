@@ -33,6 +33,11 @@ class PlantedRouteAndBundleBugsTest {
                         "api.TransactionApi",
                         "if (failure == null) { throw refusal; }",
                         "if (failure == null) { return first; }")),
+        A_ROLE_ON_ANY_SHARD_OPENS_A_ROUTE(
+                new PatchedTestRun("cli", "io.quorate.cli.http.HttpAccessTest"),
+                "aRouteNeedsTheRoleOnEachShardThatARequestReaches",
+                "expected: 403",
+                inServer("api.RoutedCall", "authorize(shard);", "")),
         A_PAGE_SHOWS_KEYS_THAT_MOVED(
                 PAGES, MERGED, "expected:", inServer("api.RouteScan", "routedTo(shard, route, more)", "more")),
         A_PAGE_SKIPS_THE_REST_OF_A_SHARD(
