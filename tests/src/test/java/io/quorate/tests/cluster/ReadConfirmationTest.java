@@ -62,6 +62,8 @@ class ReadConfirmationTest {
                             .join())
                     .as("wake-ups wait for a caller's callback")
                     .isFalse();
+            aCallbackMayWaitForAWrite();
+
             set(Mode.LEAVE_TO_RATIS, false);
             read(100);
             byAWriteAlone();
@@ -69,6 +71,19 @@ class ReadConfirmationTest {
             whileFollowersAreStuckInAnAppend();
             Replicas.assertEqualState(cluster, shard);
         }
+    }
+
+    /** The reply to a write confirms the read, and the callback then needs further replies from both followers. */
+    private void aCallbackMayWaitForAWrite() {
+        set(Mode.DROP, false);
+        CompletableFuture<Thread> callback = leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
+                .thenApply(lsn -> {
+                    append().join();
+                    return Thread.currentThread();
+                });
+        write();
+        assertThat(callback.join().getName()).contains("read-callback");
+        write();
     }
 
     private void byAWriteAlone() {

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * @param readers reads of logs by LSN, which wait for the disk; each shard bounds how many it asks for
  * @param cold reads of log that lies on other nodes, which wait for these
  * @param journals writes of committed entries for replication slots; apply and checkpoints wait for them
+ * @param callbacks runs the callbacks of read barriers, which may block; each round of reads gives it one task
  * @param threads owns these pools, and hands out all further threads of the host and its engines
  */
 public record NodeExecutors(
@@ -33,6 +34,7 @@ public record NodeExecutors(
         ExecutorService readers,
         ExecutorService cold,
         ExecutorService journals,
+        ExecutorService callbacks,
         ThreadOwner threads)
         implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeExecutors.class);
@@ -72,6 +74,32 @@ public record NodeExecutors(
                 .forEach(executor -> threads.adopt(executor, Stop.INTERRUPT));
     }
 
+    @SuppressWarnings("checkstyle:ParameterNumber") // It serves the constructor of released builds.
+    private NodeExecutors(
+            ScheduledExecutorService scheduler,
+            ScheduledExecutorService heartbeats,
+            ExecutorService workers,
+            SubmissionTurns submissions,
+            ExecutorService queries,
+            ExecutorService background,
+            ExecutorService readers,
+            ExecutorService cold,
+            ExecutorService journals,
+            ThreadOwner threads) {
+        this(
+                scheduler,
+                heartbeats,
+                workers,
+                submissions,
+                queries,
+                background,
+                readers,
+                cold,
+                journals,
+                threads.cachedPool("read-callback", Stop.INTERRUPT),
+                threads);
+    }
+
     /** Threads of those that one shard may have for its queries: a slow query leaves some to its own shard, and to others. */
     public static int queriesOfAShard() {
         return size() / 2;
@@ -94,6 +122,7 @@ public record NodeExecutors(
                 threads.fixedPool(node + "-log-reader", READER_THREADS, Stop.INTERRUPT),
                 threads.fixedPool(node + "-cold-reader", COLD_THREADS, Stop.INTERRUPT),
                 threads.fixedPool(node + "-journal", JOURNAL_THREADS, Stop.INTERRUPT),
+                threads.cachedPool(node + "-read-callback", Stop.INTERRUPT),
                 threads);
     }
 

@@ -44,6 +44,7 @@ public final class ShardReads {
     private final PrimaryWatch primary;
     private final LeaseGate lease;
     private final QueryRunner queries;
+    private final RoundRelay relay;
     private final Set<WaitingRead> waitingReads = ConcurrentHashMap.newKeySet();
     /** Monotonic time at which a linearizable barrier began that this replica has caught up with; NEVER before the first. */
     private final AtomicLong freshAsOfNanos = new AtomicLong(NEVER);
@@ -54,6 +55,7 @@ public final class ShardReads {
         this.shard = shard;
         this.state = shard.state();
         this.probe = SharedRounds.of(shard.group()::readIndex, shard.metrics()::probed);
+        this.relay = new RoundRelay(shard.node().executors().callbacks());
         this.queries = new QueryRunner(
                 shard.descriptor().shard(),
                 state.reader()::query,
@@ -206,7 +208,8 @@ public final class ShardReads {
 
     /** Completes when this replica has applied all that its own group had committed before the call. */
     public CompletableFuture<Void> catchUp(long deadlineNanos) {
-        return bounded(readIndex(), deadlineNanos)
+        CompletableFuture<Long> round = readIndex();
+        return bounded(DeferredWakeups.isDeferring() ? round : relay.of(round), deadlineNanos)
                 .thenCompose(index -> state.appliedIndex().await(index, deadlineNanos));
     }
 
@@ -230,13 +233,10 @@ public final class ShardReads {
         }
         WaitingRead read = new WaitingRead(deadlineNanos, new CompletableFuture<>());
         waitingReads.add(read);
-        boolean batched = DeferredWakeups.isDeferring();
         round.whenComplete((index, failure) -> {
             waitingReads.remove(read);
-            if (failure == null && batched) {
+            if (failure == null) {
                 read.index().complete(index);
-            } else if (failure == null) {
-                DeferredWakeups.outside(() -> read.index().complete(index));
             } else {
                 read.index().completeExceptionally(failure);
             }
