@@ -93,8 +93,13 @@ public final class QuorateServer implements AutoCloseable {
 
     static QuorateServer start(ServerBuilder settings) throws IOException {
         QuorateServer server = new QuorateServer(settings);
+        Runnable attached = NodeModules.expectModules(settings.node);
         try {
-            server.open(settings);
+            try {
+                server.open(settings);
+            } finally {
+                attached.run();
+            }
             return server;
         } catch (IOException | RuntimeException e) {
             try {

@@ -9,15 +9,19 @@ import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.failover.Failover;
 import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.failover.operations.SwitchoverOptions;
 import io.quorate.failover.procedure.CallerRun;
 import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.failover.procedure.Submission;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -25,10 +29,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -254,6 +260,35 @@ class OperationsTest {
                     .isInstanceOfSatisfying(
                             AdminException.class, e -> assertThat(e.error()).isEqualTo("NEEDS_CALLER"));
         }
+    }
+
+    @Test
+    void aStartingNodeAnswersForItsModulesOnceTheyAreAttached() throws IOException {
+        String address = MovableNodes.freeAddresses(1).get(0);
+        NodeBuilder builder = QuorateNode.builder("n1", address, directory.resolve("n1"));
+        Runnable attached = NodeModules.expectModules(builder);
+        try (QuorateNode node = builder.start();
+                ClusterAdmin admin = ClusterAdmin.of(address)) {
+            connection = " --server " + address;
+            run("init");
+            CompletableFuture<Boolean> listed = CompletableFuture.supplyAsync(() -> NodeModules.calls(admin)
+                    .onMetadata(OperationOps.LIST, AdminOperation.EMPTY)
+                    .operations()
+                    .isEmpty());
+            await().atMost(TIMEOUT).until(() -> listed.isDone() || aCallIsHeld());
+
+            Failover failover = Failover.start(node);
+            try (failover) {
+                attached.run();
+                assertThat(listed.join()).isTrue();
+            }
+        }
+    }
+
+    private static boolean aCallIsHeld() {
+        return Thread.getAllStackTraces().values().stream()
+                .flatMap(Arrays::stream)
+                .anyMatch(frame -> frame.getClassName().equals(ExpectedModules.class.getName()));
     }
 
     @Test

@@ -24,11 +24,9 @@ public final class OperationClient {
             Set.of("FEATURE_LEVEL", "UNSUPPORTED", ProcedureKind.NEEDS_CALLER);
     private static final Backoff POLLS = Backoff.inNanos(Duration.ofMillis(20), Duration.ofMillis(200));
 
-    /** A leader serves no module just after its start, and just before its stop. */
-    private static final long MODULE_NANOS = 2_000_000_000;
-
     private final ClusterCalls calls;
     private volatile Optional<String> leader = Optional.empty();
+    private volatile boolean reachedRunner;
 
     public OperationClient(ClusterAdmin admin) {
         this.calls = NodeModules.calls(admin);
@@ -183,23 +181,24 @@ public final class OperationClient {
     }
 
     private <Q, R> R call(AdminOperation<Q, R> operation, Q request, long deadline, Duration each) {
-        long modulesBy = Math.min(deadline, System.nanoTime() + MODULE_NANOS);
+        RunnerWait wait = new RunnerWait(reachedRunner, deadline);
         return calls.eventually(deadline, "'" + operation + "'", () -> {
             String address = leader.orElseGet(
                     () -> calls.locateLeader(ShardId.METADATA, List.of()).address());
             try {
                 R reply = calls.call(address, operation, request, each);
                 leader = Optional.of(address);
+                reachedRunner = true;
                 return reply;
             } catch (AdminException e) {
                 leader = Optional.empty();
-                throw e.error().equals("UNKNOWN_OPERATION") ? withoutRunner(address, modulesBy, e) : e;
+                throw e.error().equals("UNKNOWN_OPERATION") ? withoutRunner(address, wait, e) : e;
             }
         });
     }
 
-    private AdminException withoutRunner(String address, long modulesBy, AdminException cause) {
-        boolean mayPass = !ClusterCalls.remaining(modulesBy).isZero()
+    private AdminException withoutRunner(String address, RunnerWait wait, AdminException cause) {
+        boolean mayPass = wait.continuesAfterRefusal(address, System.nanoTime())
                 && calls.replicaOn(ShardId.METADATA, address)
                         .filter(replica -> replica.versions()
                                 .filter(it -> it.featureLevel() < VersionSupport.OWNERSHIP)
@@ -208,7 +207,7 @@ public final class OperationClient {
         return new AdminException(
                 mayPass ? "NOT_LEADER" : "UNSUPPORTED",
                 "the metadata leader at " + address
-                        + " runs no operations: it is stopping, is of release 0.3 or older, or is embedded without Failover.start",
+                        + " runs no operations: it is starting or stopping, is of release 0.3 or older, or is embedded without Failover.start",
                 cause);
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -55,6 +56,7 @@ public final class NodeBuilder {
     private List<String> initialPeers = List.of();
     private final List<BootstrapPlan.InitialShard> initialShards = new ArrayList<>();
     private Optional<ServerInterceptor> interceptor = Optional.empty();
+    private ExpectedModules expectedModules = ExpectedModules.NONE;
 
     NodeBuilder(NodeId node, String address, Path dataDirectory) {
         NodeAddress.checkAdvertised(address);
@@ -140,11 +142,16 @@ public final class NodeBuilder {
         this.interceptor = Optional.of(calls);
     }
 
+    void expect(ExpectedModules modules) {
+        this.expectedModules = modules;
+    }
+
     private NodeExtras extras() {
         if (initialPeers.isEmpty() && initialShards.isEmpty()) {
-            return new NodeExtras(Optional.empty(), interceptor);
+            return new NodeExtras(Optional.empty(), interceptor, expectedModules);
         }
-        return new NodeExtras(Optional.of(new BootstrapPlan(initialPeers, initialShards)), interceptor);
+        return new NodeExtras(
+                Optional.of(new BootstrapPlan(initialPeers, initialShards)), interceptor, expectedModules);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#lan}. It has no effect with {@link #stores}. */

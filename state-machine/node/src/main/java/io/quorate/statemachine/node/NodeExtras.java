@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import io.quorate.statemachine.node.ops.ExpectedModules;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
@@ -9,6 +10,6 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *
  * @param interceptor sees every call that arrives at the node's port
  */
-record NodeExtras(Optional<BootstrapPlan> bootstrap, Optional<ServerInterceptor> interceptor) {
-    static final NodeExtras NONE = new NodeExtras(Optional.empty(), Optional.empty());
+record NodeExtras(Optional<BootstrapPlan> bootstrap, Optional<ServerInterceptor> interceptor, ExpectedModules modules) {
+    static final NodeExtras NONE = new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE);
 }

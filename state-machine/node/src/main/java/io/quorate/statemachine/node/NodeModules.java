@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.NodeId;
@@ -71,6 +72,17 @@ public final class NodeModules {
     /** Gives the nodes that a builder starts from now on another build of one of their applications. */
     public static void replaceApplication(NodeBuilder node, Supplier<? extends Application> build) {
         node.replaceApplication(build);
+    }
+
+    /**
+     * Makes the next node of a builder hold the calls of operations that it does not know, until its modules are attached.
+     *
+     * @return what the caller must run after it has attached them, and also if the start fails
+     */
+    public static Runnable expectModules(NodeBuilder node) {
+        ExpectedModules modules = new ExpectedModules();
+        node.expect(modules);
+        return modules::release;
     }
 
     /** Puts an interceptor before all services of the nodes that a builder starts. */

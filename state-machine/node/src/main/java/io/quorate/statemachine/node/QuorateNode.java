@@ -274,6 +274,7 @@ public final class QuorateNode implements AutoCloseable {
                 new PreloadOperations(config.shipping().archives()),
                 shippers,
                 access);
+        operations.expect(extras.modules());
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
         this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), connector);

@@ -109,6 +109,7 @@ public final class NodeOperations implements AdminHandler {
     private final AccessControl access;
 
     private final AuthorityOperations authority;
+    private volatile ExpectedModules expected = ExpectedModules.NONE;
     private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
     private final Map<String, Served> served = new ConcurrentHashMap<>();
@@ -264,6 +265,11 @@ public final class NodeOperations implements AdminHandler {
         return () -> served.remove(operation.name());
     }
 
+    /** Must be called before the node's port opens. */
+    public void expect(ExpectedModules modules) {
+        expected = modules;
+    }
+
     public AuthorityOperations authority() {
         return authority;
     }
@@ -289,6 +295,9 @@ public final class NodeOperations implements AdminHandler {
 
     @Override
     public CompletableFuture<Bytes> callAs(Caller caller, String operation, Bytes json) {
+        if (!served.containsKey(operation)) {
+            expected.await();
+        }
         Served run = served.get(operation);
         if (run == null) {
             return CompletableFuture.failedFuture(new AdminException(
