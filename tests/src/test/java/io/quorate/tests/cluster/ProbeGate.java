@@ -31,6 +31,7 @@ final class ProbeGate implements ServerInterceptor {
     }
 
     private final AtomicInteger probes = new AtomicInteger();
+    private final AtomicInteger droppedCalls = new AtomicInteger();
     private final AtomicInteger delayed = new AtomicInteger();
     private final AtomicInteger released = new AtomicInteger();
     private volatile Mode mode = Mode.PASS;
@@ -44,6 +45,10 @@ final class ProbeGate implements ServerInterceptor {
 
     int probes() {
         return probes.get();
+    }
+
+    int droppedCalls() {
+        return droppedCalls.get();
     }
 
     int delayed() {
@@ -70,6 +75,7 @@ final class ProbeGate implements ServerInterceptor {
                         && dropsCalls
                         && ((byte[]) message)[1] == PeerMessage.Operation.LOG_STATE.ordinal()) {
                     dropped = true;
+                    droppedCalls.incrementAndGet();
                 } else {
                     super.onMessage(message);
                 }

@@ -75,24 +75,33 @@ class ReadConfirmationTest {
 
     /** The reply to a write confirms the read, and the callback then needs further replies from both followers. */
     private void aCallbackMayWaitForAWrite() {
-        set(Mode.DROP, false);
-        CompletableFuture<Thread> callback = leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT)
-                .thenApply(lsn -> {
-                    append().join();
-                    return Thread.currentThread();
-                });
+        CompletableFuture<Thread> callback = readWhoseProbesAreDropped().thenApply(lsn -> {
+            append().join();
+            return Thread.currentThread();
+        });
         write();
         assertThat(callback.join().getName()).contains("read-callback");
         write();
     }
 
     private void byAWriteAlone() {
-        set(Mode.DROP, false);
         Lsn before = last;
-        CompletableFuture<Lsn> read = leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT);
+        CompletableFuture<Lsn> read = readWhoseProbesAreDropped();
         assertThat(read).isNotDone();
         write();
         assertThat(read.join()).isIn(before, last);
+    }
+
+    /** Returns after the read's round has begun, because an earlier write must not confirm it. Only an open round calls a voter. */
+    private CompletableFuture<Lsn> readWhoseProbesAreDropped() {
+        set(Mode.DROP, false);
+        int calls = second.droppedCalls() + third.droppedCalls();
+        CompletableFuture<Lsn> read = leader.readBarrier(ReadConsistency.LINEARIZABLE, TIMEOUT);
+        Awaitility.await("the round has called both voters")
+                .pollInterval(Duration.ofMillis(1))
+                .atMost(TIMEOUT)
+                .until(() -> second.droppedCalls() + third.droppedCalls() >= calls + 2);
+        return read;
     }
 
     private void byCallsUntilTheStreamsAreOpenAgain() {

@@ -154,7 +154,7 @@ public final class ReadProbe implements FollowerStreams.Listener {
                 return false;
             }
             for (PeerId voter : chosen) {
-                if (!voter.equals(view.self()) && !(claim(probed, voter) && streams.probe(voter))) {
+                if (!voter.equals(view.self()) && !(claim(probed, voter) && send(voter))) {
                     call(voter);
                     return false;
                 }
@@ -169,10 +169,21 @@ public final class ReadProbe implements FollowerStreams.Listener {
                 awaited = quorum.awaited();
             }
             for (PeerId voter : awaited) {
-                if (claim(probed, voter) ? !streams.probe(voter) : late) {
+                if (claim(probed, voter) ? !send(voter) : late) {
                     call(voter);
                 }
             }
+        }
+
+        /** Probes a claimed voter. A stream that takes no probe now is tried again at the next tick. */
+        private boolean send(PeerId voter) {
+            if (streams.probe(voter)) {
+                return true;
+            }
+            synchronized (this) {
+                probed.remove(voter);
+            }
+            return false;
         }
 
         /** Returns true once for each voter, and only while the round is open. */

@@ -97,6 +97,21 @@ class ReadProbeStreamsTest {
     }
 
     @Test
+    void aStreamThatWasCongestedIsTriedAgain() {
+        streams.openOnly();
+        CompletableFuture<Long> read = probe.readIndex();
+        probed();
+
+        streams.openOnly("b");
+        probe.tick();
+        probe.tick();
+        reply(probed("b").get(0));
+
+        assertThat(read).isCompletedWithValue(group.committedIndex());
+        assertCalled("b", "c");
+    }
+
+    @Test
     void theFastestMajorityOfAnEarlierConfigurationIsNotEnough() {
         group.become("a", "b", "d");
         streams.openOnly("b", "c", "d");
