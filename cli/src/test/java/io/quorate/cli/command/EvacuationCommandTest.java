@@ -8,6 +8,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.NodeDaemon;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.EvacuationState;
+import io.quorate.statemachine.node.EvacuationSteps;
 import io.quorate.statemachine.node.NodeEvacuation;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
@@ -16,6 +18,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
@@ -77,6 +80,41 @@ class EvacuationCommandTest {
         ok("raid get raft file --save " + directory.resolve("copy"));
         assertThat(directory.resolve("copy")).hasSameBinaryContentAs(file);
         checkLeaderlessShard();
+    }
+
+    @Test
+    void aNodeThatReturnsWithItsOldReplicasIsStillRemoved() throws IOException {
+        nodes = new LocalNodes(directory, 4, "drain: 1s\n");
+        nodes.start(1);
+        nodes.start(2);
+        NodeDaemon third = nodes.start(3);
+        servers = nodes.servers(3);
+        ok("init");
+        for (String engine : ENGINES) {
+            ok("shards create " + engine + " --consensus " + engine);
+            ok("kv put " + engine + " apple 3 --concern all");
+        }
+        nodes.start(4);
+        third.close();
+        EvacuationSteps.Order order =
+                new EvacuationSteps.Order(new NodeId("n3"), Optional.of(nodes.address(4)), Set.of(), Set.of(), false);
+        try (ClusterAdmin admin =
+                new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), Duration.ofSeconds(60), line -> {})) {
+            EvacuationSteps steps =
+                    new EvacuationSteps(admin, order, EvacuationState.NEW, state -> {}, shard -> Optional.empty());
+            while (steps.report().moves().size() <= ENGINES.size()) {
+                steps.next().orElseThrow().run();
+            }
+
+            nodes.start(3);
+            for (Optional<Runnable> step = steps.next(); step.isPresent(); step = steps.next()) {
+                step.get().run();
+            }
+
+            assertThat(steps.report().problems()).isEmpty();
+            assertThat(steps.report().removed()).isTrue();
+        }
+        ENGINES.forEach(engine -> assertThat(ok("kv get " + engine + " apple")).isEqualToIgnoringNewLines("3"));
     }
 
     private void checkLeaderlessShard() throws IOException {

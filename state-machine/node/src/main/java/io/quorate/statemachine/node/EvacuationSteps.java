@@ -64,6 +64,7 @@ public final class EvacuationSteps {
     private Optional<PeerId> newcomer;
     private boolean removed;
     private int newSurveys;
+    private int refusedRemovals;
     private long reportedBytes;
 
     /**
@@ -151,10 +152,24 @@ public final class EvacuationSteps {
             case MOVE -> move(state.begunIn(shard).orElseThrow());
             case MOVE_CHUNKS -> moveChunks(shard);
             case CHECK_FOR_NEW_SHARDS -> checkForNewShards();
-            case REMOVE_NODE ->
-                removed = attempt("node " + node, () -> admin.typed().removeNode(node))
-                        .isPresent();
+            case REMOVE_NODE -> removeNode();
             default -> throw new AssertionError("unhandled: " + step);
+        }
+    }
+
+    /** A node that was down while shards left it may be back with their replicas, which are then deleted first. */
+    private void removeNode() {
+        try {
+            admin.typed().removeNode(node);
+            removed = true;
+        } catch (AdminException e) {
+            rethrowIfFinal(e);
+            if (e.error().equals("ALIVE") && refusedRemovals++ < MAX_NEW_SURVEYS) {
+                survey();
+                tried.removeIf(step -> step.kind() == Kind.DELETE_LEFTOVER || step.kind() == Kind.REMOVE_NODE);
+            } else {
+                problems.add(describe("node " + node, e));
+            }
         }
     }
 
