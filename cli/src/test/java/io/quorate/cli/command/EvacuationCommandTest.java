@@ -53,8 +53,8 @@ class EvacuationCommandTest {
         nodes.close();
     }
 
-    @Test
-    void aDeadNodeIsReplacedAndALiveOneDrained() throws IOException {
+    /** Starts a cluster with one shard of each engine, and returns its third node. */
+    private NodeDaemon startThreeNodes() throws IOException {
         nodes = new LocalNodes(directory, 6, "drain: 1s\n");
         nodes.start(1);
         nodes.start(2);
@@ -65,6 +65,12 @@ class EvacuationCommandTest {
             ok("shards create " + engine + " --consensus " + engine);
             ok("kv put " + engine + " apple 3 --concern all");
         }
+        return third;
+    }
+
+    @Test
+    void aDeadNodeIsReplacedAndALiveOneDrained() throws IOException {
+        NodeDaemon third = startThreeNodes();
         Path file = Files.writeString(directory.resolve("file"), "striped\n".repeat(10_000));
         ok("raid put raft file " + file + " --redundancy raid5:2+1");
 
@@ -84,16 +90,7 @@ class EvacuationCommandTest {
 
     @Test
     void aNodeThatReturnsWithItsOldReplicasIsStillRemoved() throws IOException {
-        nodes = new LocalNodes(directory, 4, "drain: 1s\n");
-        nodes.start(1);
-        nodes.start(2);
-        NodeDaemon third = nodes.start(3);
-        servers = nodes.servers(3);
-        ok("init");
-        for (String engine : ENGINES) {
-            ok("shards create " + engine + " --consensus " + engine);
-            ok("kv put " + engine + " apple 3 --concern all");
-        }
+        NodeDaemon third = startThreeNodes();
         nodes.start(4);
         third.close();
         EvacuationSteps.Order order =
