@@ -117,7 +117,7 @@ public final class PeerLiveness {
         start++;
     }
 
-    /** Call this every {@link PaxosSettings#tickMillis}. */
+    /** Call this at least ten times in a timeout. */
     public void tick(long now) {
         // While this node was paused, it could not hear its peers, so that time does not count as their silence.
         long pause = now - tickedAt > timeoutMillis / 2 ? now - tickedAt : 0;

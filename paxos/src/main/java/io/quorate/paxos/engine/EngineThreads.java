@@ -4,11 +4,13 @@ import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.RunningClock;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.Ticker;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,6 +22,8 @@ final class EngineThreads {
 
     private final ThreadOwner owner;
     private final RunningClock clock;
+    private final Ticker ticker;
+    private final long tickMillis;
     private final ScheduledThreadPoolExecutor timer;
     private final ExecutorService loops;
     private final ExecutorService downloads;
@@ -27,13 +31,15 @@ final class EngineThreads {
     private final WorkerPool apply;
     private final WorkerPool workers;
 
-    EngineThreads(PeerId self, long tickMillis, ThreadOwner parent) {
+    EngineThreads(PeerId self, long tickMillis, long timeoutMillis, ThreadOwner parent) {
+        this.tickMillis = tickMillis;
         clock = RunningClock.system(tickMillis, 0);
         String name = "paxos-" + self.node();
         int cores = Math.max(2, Runtime.getRuntime().availableProcessors());
         owner = parent.child();
         timer = owner.timer(name + "-timer", Stop.INTERRUPT);
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        ticker = new Ticker(timer, tickMillis, timeoutMillis);
         loops = owner.pool(name + "-loop", Math.min(cores, MAX_LOOPS), Stop.FINISH);
         replicaClock = new ReplicaClock(this::now, loops);
         downloads = owner.pool(name + "-download", MAX_DOWNLOADS, Stop.FINISH);
@@ -46,9 +52,26 @@ final class EngineThreads {
         return clock.millis();
     }
 
-    /** Lets {@link #now} advance. The timer calls this at every tick. */
-    void tick() {
-        clock.tick();
+    /**
+     * Begins the ticks, which let {@link #now} advance.
+     *
+     * @param work returns true while a group needs frequent ticks
+     */
+    void startTicks(BooleanSupplier work) {
+        ticker.start(
+                () -> {
+                    clock.tick();
+                    boolean busy = work.getAsBoolean();
+                    busy |= resizePools();
+                    clock.expectTickIn(busy ? tickMillis : ticker.longestMillis());
+                    return busy;
+                },
+                failure -> log.error("a tick of the Paxos engine failed", failure));
+    }
+
+    /** Says that a group needs frequent ticks. */
+    void wakeTicks() {
+        ticker.wake();
     }
 
     ReplicaClock replicaClock() {
@@ -94,11 +117,12 @@ final class EngineThreads {
         };
     }
 
-    /** Runs on the timer thread. */
-    void resizePools() {
+    /** Returns true while a pool has work. */
+    private boolean resizePools() {
         long now = System.nanoTime();
         apply.resize(now);
         workers.resize(now);
+        return apply.isBusy() || workers.isBusy();
     }
 
     void shutdown() {

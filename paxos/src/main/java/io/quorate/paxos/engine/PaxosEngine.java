@@ -80,7 +80,8 @@ final class PaxosEngine implements ConsensusEngine {
         CheckpointSender checkpoints = new CheckpointSender(node.directory().resolve("outgoing"), new Checkpoints());
         AcceptorLog acceptorLog = opener.open();
         acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
-        EngineThreads threads = new EngineThreads(node.self(), tickMillis(node), node.threads());
+        EngineThreads threads = new EngineThreads(
+                node.self(), tickMillis(node), node.electionTimeout().toMillis(), node.threads());
         PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
                 node,
@@ -105,7 +106,7 @@ final class PaxosEngine implements ConsensusEngine {
     static PaxosEngine start(EngineContext node, LogOpener opener, long memoryBytes) throws IOException {
         PaxosEngine engine = new PaxosEngine(node, opener, memoryBytes);
         EngineThreads threads = engine.parts.threads();
-        threads.every(tickMillis(node), engine::tick);
+        threads.startTicks(engine::tick);
         threads.every(HOUSEKEEPING_MILLIS, () -> threads.workers().execute(engine::expireTransfers));
         node.transport().serve(engine.new Inbox());
         return engine;
@@ -115,13 +116,12 @@ final class PaxosEngine implements ConsensusEngine {
         return PaxosSettings.of(node.pace().toMillis()).tickMillis();
     }
 
-    private void tick() {
-        parts.threads().tick();
+    private boolean tick() {
         parts.network().tick(parts.threads().now());
         if (!parts.ticking().isEmpty()) {
             parts.threads().replicaClock().tick(() -> parts.ticking().forEach(Runnable::run));
         }
-        parts.threads().resizePools();
+        return !parts.ticking().isEmpty();
     }
 
     private void expireTransfers() {

@@ -314,6 +314,7 @@ final class ReplicaRunner {
     private void setTicking(boolean wanted) {
         if (wanted && !ticking) {
             engine.ticking().add(ticker);
+            engine.threads().wakeTicks();
         } else if (ticking && !wanted) {
             engine.ticking().remove(ticker);
         }

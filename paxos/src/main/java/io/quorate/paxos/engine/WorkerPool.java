@@ -39,6 +39,10 @@ final class WorkerPool implements Executor {
         });
     }
 
+    boolean isBusy() {
+        return !runningSince.isEmpty();
+    }
+
     /** Adapts the number of threads. One thread calls this every few milliseconds. */
     void resize(long nowNanos) {
         int wanted = threads;

@@ -23,7 +23,7 @@ class PeerNetworkTest {
     void theLastMessagesOfAClosedLeaderLeaveBeforeTheNextPing(@TempDir Path root) throws IOException {
         Peer leader = LinkedEngines.peer(1);
         Peer follower = LinkedEngines.peer(2);
-        EngineThreads threads = new EngineThreads(leader.id(), 10, new ThreadOwner());
+        EngineThreads threads = new EngineThreads(leader.id(), 10, 150, new ThreadOwner());
         CompletableFuture<Void> backlog = new CompletableFuture<>();
         List<Packet.Item> sent = new CopyOnWriteArrayList<>();
         try (LinkedEngines nodes = new LinkedEngines(root)) {

@@ -17,9 +17,10 @@ public final class RunningClock {
     private record Pause(long atMillis, long lengthMillis) {}
 
     private final LongSupplier realMillis;
-    private final long maxStepMillis;
+
     private final long memoryMillis;
     private final Deque<Pause> recent = new ArrayDeque<>();
+    private long maxStepMillis;
     private long recentMillis;
     private long realAtTick;
     private long runningAtTick;
@@ -54,6 +55,12 @@ public final class RunningClock {
         while (!recent.isEmpty() && runningAtTick - recent.peek().atMillis() > memoryMillis) {
             recentMillis -= recent.remove().lengthMillis();
         }
+    }
+
+    /** Sets the timer's period from the last {@link #tick} on. Call it right after that. */
+    public synchronized void expectTickIn(long tickMillis) {
+        maxStepMillis =
+                Math.max(tickMillis + SLACK_MILLIS, Math.min(maxStepMillis, realMillis.getAsLong() - realAtTick));
     }
 
     /** Returns for how long the process has run since this clock was created. */

@@ -49,6 +49,20 @@ class RunningClockTest {
     }
 
     @Test
+    void aLongerPeriodIsNoPauseAndTimeDoesNotFallWhenItEnds() {
+        clock.expectTickIn(150);
+        real += 240;
+        assertThat(clock.millis()).isEqualTo(240);
+        clock.expectTickIn(10);
+        assertThat(clock.millis()).isEqualTo(240);
+        clock.tick();
+        clock.expectTickIn(10);
+        assertThat(clock.recentPauseMillis()).isZero();
+        real += 240;
+        assertThat(clock.millis()).isEqualTo(350);
+    }
+
+    @Test
     void timeStillPassesForAProcessThatIsAlwaysLate() {
         for (int tick = 0; tick < 10; tick++) {
             real += 500;

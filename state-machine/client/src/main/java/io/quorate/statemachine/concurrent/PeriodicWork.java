@@ -1,5 +1,6 @@
 package io.quorate.statemachine.concurrent;
 
+import io.quorate.wal.engine.Ticker;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
@@ -7,6 +8,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +29,21 @@ public final class PeriodicWork {
      */
     public static void start(ScheduledExecutorService executor, String name, Runnable work, long delay, TimeUnit unit) {
         executor.scheduleWithFixedDelay(() -> run(executor, name, work), delay, delay, unit);
+    }
+
+    /**
+     * Does the work at multiples of its period, so that a thread wakes once for all the work that is due. The delay after a run is from
+     * half a period to one and a half.
+     */
+    public static void onSharedInstants(
+            ScheduledExecutorService executor, String name, Runnable work, LongSupplier periodMillis) {
+        Runnable once = () -> {
+            run(executor, name, work);
+            if (!executor.isShutdown()) {
+                onSharedInstants(executor, name, work, periodMillis);
+            }
+        };
+        executor.schedule(once, Ticker.nanosToSharedInstant(periodMillis.getAsLong()), TimeUnit.NANOSECONDS);
     }
 
     /**

@@ -407,7 +407,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private void repeat(String name, Runnable work, long periodMillis) {
-        PeriodicWork.start(background, "[" + config.node() + "] " + name, work, periodMillis, TimeUnit.MILLISECONDS);
+        PeriodicWork.onSharedInstants(background, "[" + config.node() + "] " + name, work, () -> periodMillis);
     }
 
     /** Returns the access policy and audit log that all ports of this node share. */

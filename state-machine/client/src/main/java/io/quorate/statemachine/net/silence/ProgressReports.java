@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.silence;
 
+import io.quorate.wal.engine.Ticker;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
@@ -29,7 +30,10 @@ public final class ProgressReports extends ChannelInboundHandlerAdapter {
         scheduled = true;
         long written = wire.writtenBytes();
         channel.eventLoop()
-                .schedule(() -> report(channel, written), SilenceDetector.CHECK_MILLIS, TimeUnit.MILLISECONDS);
+                .schedule(
+                        () -> report(channel, written),
+                        Ticker.nanosToSharedInstant(SilenceDetector.CHECK_MILLIS),
+                        TimeUnit.NANOSECONDS);
     }
 
     private void report(Channel channel, long writtenBefore) {

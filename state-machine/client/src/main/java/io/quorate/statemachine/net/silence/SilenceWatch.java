@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.silence;
 
+import io.quorate.wal.engine.Ticker;
 import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
@@ -54,16 +55,21 @@ public final class SilenceWatch extends ChannelDuplexHandler {
 
     private void start(ChannelHandlerContext context, SocketAddress address) {
         remote = address;
-        checks = context.executor()
-                .scheduleWithFixedDelay(
-                        () -> check(context),
-                        SilenceDetector.CHECK_MILLIS,
-                        SilenceDetector.CHECK_MILLIS,
-                        TimeUnit.MILLISECONDS);
+        scheduleCheck(context);
         context.channel().closeFuture().addListener(closed -> {
             checks.cancel(false);
             trial.cancel(false);
         });
+    }
+
+    /** All connections are checked at the same instants, so that an event loop wakes once for them. */
+    private void scheduleCheck(ChannelHandlerContext context) {
+        Runnable once = () -> {
+            scheduleCheck(context);
+            check(context);
+        };
+        checks = context.executor()
+                .schedule(once, Ticker.nanosToSharedInstant(SilenceDetector.CHECK_MILLIS), TimeUnit.NANOSECONDS);
     }
 
     @Override
