@@ -80,7 +80,7 @@ class AccessMatrixTest {
             AccessRole.OPERATOR, "quorate.v1.Ship quorate.v1.Chunks",
             AccessRole.NODE, """
             ratis.grpc.RaftServerProtocolService ratis.grpc.RaftClientProtocolService ratis.grpc.AdminProtocolService
-            quorate.Peer quorate.Engine"""));
+            quorate.Peer quorate.Engine quorate.Control"""));
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """

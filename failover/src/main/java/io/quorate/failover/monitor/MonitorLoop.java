@@ -59,7 +59,7 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
         this.listeners = listeners;
         this.detector = new HealthDetector(
                 self, settings, ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE / 2), clockMillis());
-        this.transport = node.shards().transportOf(PROTOCOL);
+        this.transport = node.shards().pollingTransportOf(PROTOCOL);
         this.poller = new NodePoller(node, transport);
         this.sampler = new NodeSampler(node);
         this.probe =

@@ -186,7 +186,7 @@ public final class InProcessCluster implements AutoCloseable {
                 (operation, json, principal) -> CompletableFuture.failedFuture(
                         new AdminException("UNKNOWN_OPERATION", "no operators here: " + operation)));
         return (builder, types) -> {
-            services.customize(builder, types).intercept(Partition.HEARTBEATS);
+            services.customize(builder, types).intercept(Partition.HEARTBEATS).intercept(Partition.CONTROL_STREAMS);
             return interceptors.containsKey(node) ? builder.intercept(interceptors.get(node)) : builder;
         };
     }

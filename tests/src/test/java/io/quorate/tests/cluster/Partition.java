@@ -30,6 +30,8 @@ public final class Partition implements AutoCloseable {
     /** To stand before the services of each node. */
     static final ServerInterceptor HEARTBEATS = refusing("quorate.Peer/Heartbeat", THERE);
 
+    static final ServerInterceptor CONTROL_STREAMS = new ControlStreamCut(THERE::get);
+
     private static volatile Optional<Partition> current = Optional.empty();
 
     private final Set<String> isolated = ConcurrentHashMap.newKeySet();

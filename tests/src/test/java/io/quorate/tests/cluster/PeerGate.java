@@ -23,6 +23,9 @@ final class PeerGate implements ServerInterceptor {
     @Override
     public <Q, A> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+        if (ControlStreamCut.concerns(call)) {
+            return new ControlStreamCut(() -> closed.get() || silent.get()).interceptCall(call, headers, next);
+        }
         if (!call.getMethodDescriptor().getServiceName().equals(SERVICE)) {
             return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
                 @Override

@@ -110,6 +110,12 @@ class SharedHeartbeatsTest {
                     .atMost(PATIENCE)
                     .until(() -> heartbeats.ownInAWhile() <= SHARDS / 2);
             assertThat(heartbeats.shared).hasPositiveValue();
+            Awaitility.await("no unary heartbeat, because the control streams carry them")
+                    .atMost(PATIENCE)
+                    .until(() -> {
+                        int unary = heartbeats.shared.get();
+                        return heartbeats.ownInAWhile() <= SHARDS / 2 && heartbeats.shared.get() == unary;
+                    });
             appendToAll(cluster, shards);
         }
     }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.service;
 
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.transport.ControlStreams;
 import io.quorate.statemachine.transport.EngineTransport;
 import java.util.concurrent.Executor;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -15,7 +16,9 @@ final class EventLoopCalls implements ServerCallExecutorSupplier {
     @Override
     public <Q, A> Executor getExecutor(ServerCall<Q, A> call, Metadata headers) {
         String service = call.getMethodDescriptor().getServiceName();
-        boolean stream = QuorateMethods.CLIENT_SERVICE.equals(service) || EngineTransport.SERVICE.equals(service);
+        boolean stream = QuorateMethods.CLIENT_SERVICE.equals(service)
+                || EngineTransport.SERVICE.equals(service)
+                || ControlStreams.SERVICE.equals(service);
         return stream ? Runnable::run : null;
     }
 }

@@ -8,6 +8,7 @@ import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.net.silence.ConnectionUse;
 import io.quorate.statemachine.net.silence.WatchedChannels;
+import io.quorate.statemachine.transport.ControlStreams;
 import io.quorate.statemachine.transport.EngineTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -137,6 +138,7 @@ public final class GrpcWiring {
                                 new FramePort.Contexts(ofServer(tls.get(), ClientAuth.OPTIONAL), ofClient(tls.get()))));
         frames.serve(QuorateMethods.STREAM.getFullMethodName(), Delivery.EVENT_LOOP);
         frames.serve(EngineTransport.STREAM_METHOD, Delivery.EVENT_LOOP);
+        frames.serve(ControlStreams.METHOD, Delivery.CONTROL_LOOP);
         frames.serve(RaftServerProtocolServiceGrpc.getAppendEntriesMethod().getFullMethodName(), Delivery.OWN_THREAD);
         return frames;
     }

@@ -3,7 +3,6 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.SenderHeader;
-import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.apply.KeptLog;
@@ -113,9 +112,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 address -> GrpcWiring.connectToPeer(
                         address,
                         config.tls(),
-                        List.of(
-                                frames.dialer(Delivery.EVENT_LOOP),
-                                SenderHeader.of(config.self().node()))),
+                        List.of(frames.dialer(), SenderHeader.of(config.self().node()))),
                 exchange);
     }
 

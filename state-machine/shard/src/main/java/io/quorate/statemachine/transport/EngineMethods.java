@@ -42,7 +42,7 @@ final class EngineMethods {
         }
     };
 
-    private static final MethodDescriptor.Marshaller<Bytes> ANSWERS = new MethodDescriptor.Marshaller<>() {
+    static final MethodDescriptor.Marshaller<Bytes> ANSWERS = new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(Bytes answer) {
             return new PartsStream(List.of(answer));

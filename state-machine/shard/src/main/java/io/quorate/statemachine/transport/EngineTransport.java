@@ -133,12 +133,8 @@ public final class EngineTransport implements AutoCloseable {
         }
         if (thread == null) {
             thread = threads.timer("quorate-engine-transport", Stop.FINISH);
-            PeriodicWork.start(
-                    thread,
-                    "the check of the engines' connections",
-                    this::check,
-                    limits.check().toNanos(),
-                    TimeUnit.NANOSECONDS);
+            PeriodicWork.onSharedInstants(
+                    thread, "the check of the engines' connections", this::check, limits.check()::toMillis);
         }
         thread.execute(task);
         return true;

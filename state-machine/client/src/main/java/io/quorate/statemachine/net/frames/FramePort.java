@@ -71,6 +71,20 @@ public final class FramePort implements AutoCloseable {
         };
     }
 
+    /** Returns an interceptor that gives each stream the delivery with which this node serves its method. */
+    public ClientInterceptor dialer() {
+        return new ClientInterceptor() {
+            @Override
+            public <Q, A> ClientCall<Q, A> interceptCall(
+                    MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
+                Delivery delivery = methods.get(method.getFullMethodName());
+                return delivery == null
+                        ? next.newCall(method, options)
+                        : dialer(delivery).interceptCall(method, options, next);
+            }
+        };
+    }
+
     /** Takes over a server's port. Call this last: an interceptor that is added later would not see the messages in frames. */
     public NettyServerBuilder install(NettyServerBuilder server, int maxMessageBytes) {
         server.bossEventLoopGroup(threads.shared())

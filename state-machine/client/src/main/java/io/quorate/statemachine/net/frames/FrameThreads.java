@@ -2,6 +2,7 @@ package io.quorate.statemachine.net.frames;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -23,6 +24,9 @@ final class FrameThreads implements AutoCloseable {
     private final Set<EventLoopGroup> own = new HashSet<>();
     /** Null until first use. */
     private EventLoopGroup shared;
+
+    /** Null until first use. */
+    private EventLoopGroup control;
 
     private boolean closed;
 
@@ -53,10 +57,16 @@ final class FrameThreads implements AutoCloseable {
         if (delivery == Delivery.EVENT_LOOP) {
             return Optional.of(channel.isRegistered() ? channel.eventLoop() : shared().next());
         }
-        if (own.size() >= MAX_OWN_THREADS) {
+        if (delivery == Delivery.OWN_THREAD && own.size() >= MAX_OWN_THREADS) {
             return Optional.empty();
         }
         try {
+            if (delivery == Delivery.CONTROL_LOOP) {
+                if (control == null) {
+                    control = new NioEventLoopGroup(1, new DefaultThreadFactory("quorate-control", true));
+                }
+                return Optional.of(control.next());
+            }
             EventLoopGroup group = new NioEventLoopGroup(1, new DefaultThreadFactory("quorate-frames", true));
             own.add(group);
             channel.closeFuture().addListener(done -> release(group));
@@ -78,7 +88,8 @@ final class FrameThreads implements AutoCloseable {
         List<EventLoopGroup> groups;
         synchronized (this) {
             closed = true;
-            groups = Stream.concat(own.stream(), Stream.ofNullable(shared)).toList();
+            groups = Stream.concat(own.stream(), Stream.of(shared, control).filter(Objects::nonNull))
+                    .toList();
         }
         groups.forEach(group -> group.shutdownGracefully(0, 1, TimeUnit.SECONDS));
         // NIO frees the port only when the selector has let go of it.

@@ -6,13 +6,13 @@ import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.IdleReading;
 import io.quorate.statemachine.shard.write.ShardTime;
+import io.quorate.wal.engine.Ticker;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +21,7 @@ final class HostTicks {
     private static final Logger log = LoggerFactory.getLogger(HostTicks.class);
 
     /** The interval at which logs and applications are checked for progress. */
-    private static final long WATCH_SECONDS = 1;
+    private static final long WATCH_MILLIS = 1000;
 
     /** The space that opening a shard may take on a disk that was full. */
     private static final long REOPEN_BYTES = 16 << 20;
@@ -64,36 +64,34 @@ final class HostTicks {
         this.checks = checks;
     }
 
-    void start() {
+    void start(Ticker ticker) {
         ScheduledExecutorService timer = host.executors().scheduler();
         String self = "[" + host.settings().self() + "] ";
-        PeriodicWork.start(
-                timer,
-                self + "periodic work",
-                this::tick,
-                host.settings().tick().toMillis(),
-                TimeUnit.MILLISECONDS);
-        PeriodicWork.start(
-                timer, self + "the check of the shards' progress", this::watch, WATCH_SECONDS, TimeUnit.SECONDS);
+        ticker.start(this::tick, failure -> log.error("{}periodic work failed; it is tried again", self, failure));
+        PeriodicWork.onSharedInstants(
+                timer, self + "the check of the shards' progress", this::watch, () -> WATCH_MILLIS);
     }
 
-    private void tick() {
+    /** Returns true if a replica has deadlines to watch. */
+    private boolean tick() {
         long now = System.nanoTime();
         if (now - tickDueNanos < 0) {
-            return;
+            return true;
         }
         List<ServedReplicas.Served> active = lives.served().activity().active();
         tickDueNanos = now + active.size() * TICK_NANOS_PER_SHARD;
         facts.noteAwake();
         disk.look();
+        boolean busy = false;
         for (ServedReplicas.Served hosted : active) {
-            hosted.shard().tick(now);
+            busy |= hosted.shard().tick(now);
             if (hosted.shard().ranOutOfSpace()) {
                 lives.wantReopened(hosted.shard().descriptor().groupId());
             }
             checkpointIfDue(hosted, now);
         }
         for (MultiMasterReplica replica : lives.served().multiMaster()) {
+            busy = true; // These replicas do not report their work.
             if (replica.health().ranOutOfSpace()) {
                 lives.wantReopened(replica.descriptor().groupId());
             }
@@ -104,6 +102,7 @@ final class HostTicks {
         if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
             host.executors().background().execute(lives::reopenWanted);
         }
+        return busy;
     }
 
     private void watch() {

@@ -11,6 +11,7 @@ import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
 import io.quorate.statemachine.shard.log.SlotSegments;
+import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
@@ -57,5 +58,22 @@ record ReplicaAssembly(
                 driver,
                 new EntrySkips(driver, health, marks),
                 new CheckpointSchedule(interval, config.checkpointBytes(), System.nanoTime()));
+    }
+
+    CheckpointedStore multiMasterStore(ShardDescriptor shard) {
+        UUID group = shard.groupId();
+        ReplicaStores stores = checks.storesOf(shard);
+        CheckpointedStore store = new CheckpointedStore(
+                stores,
+                directory.live(group),
+                directory.checkpoints(group),
+                node.disk(),
+                new ReplicaHealth(shard.consensus()));
+        store.useChecks(stores);
+        return store;
+    }
+
+    CheckpointSchedule multiMasterSchedule() {
+        return new CheckpointSchedule(config.checkpointInterval(), config.checkpointBytes(), System.nanoTime());
     }
 }

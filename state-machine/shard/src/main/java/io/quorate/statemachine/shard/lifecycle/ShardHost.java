@@ -9,7 +9,6 @@ import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.address.SharedFiles;
-import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
@@ -19,12 +18,9 @@ import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.own.OwnStores;
-import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
-import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
-import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -35,10 +31,10 @@ import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaStore;
+import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +46,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,16 +53,14 @@ import org.slf4j.LoggerFactory;
 public final class ShardHost implements ShardDirectory, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ShardHost.class);
 
-    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
-
     private final HostSettings settings;
     private final HostDirectory directory;
     private final HostResources resources;
     private final Engines engines;
     private final NodeExecutors executors;
     private final AddressBook addresses = new AddressBook();
-    private final GrpcPeerCalls peers;
-    private final EngineTransport transport;
+    private final HostConnections connections;
+    private final Ticker ticker;
     private final DiskGuard disk;
     private final HostSpace space;
     private final IdleStores idleStores;
@@ -91,12 +84,22 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         this.directory = new HostDirectory(root, settings.cluster());
         this.engines = new Engines(Engines.discover(raft), directory, this::contextOf);
         this.executors = NodeExecutors.create(settings.self().node().value());
-        this.peers = new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses);
-        this.transport = new EngineTransport(settings.cluster(), settings.connect(), executors.threads());
+        this.ticker = new Ticker(
+                executors.scheduler(),
+                settings.tick().toMillis(),
+                settings.electionTimeout().toMillis());
+        this.connections = HostConnections.of(settings, addresses, executors);
         this.disk = new DiskGuard(root, settings.diskReserveBytes());
         this.idleStores = new IdleStores(disk::isFull);
-        this.resources =
-                new HostResources(settings, directory, disk, idleStores, executors, addresses, peers, transport);
+        this.resources = new HostResources(
+                settings,
+                directory,
+                disk,
+                idleStores,
+                executors,
+                addresses,
+                connections.peers(),
+                connections.transport());
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
@@ -113,7 +116,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 executors.threads());
         this.preloads = new PreloadTable(settings, directory, disk);
         RecoveryFile recovery = new RecoveryFile(directory.recovery());
-        LastCopies copies = new LastCopies(settings, directory, this::contacts);
+        LastCopies copies =
+                new LastCopies(settings, directory, () -> soleProcess().contacts());
         this.lives = new ShardLives(settings, directory, engines, this::checkNotRefused, preloads, copies, this::serve);
         this.space = new HostSpace(settings.self(), directory, disk, lives.served());
         this.authority = new NodeAuthority(resources, lives, recovery, this::addressExchange, this::handedOver);
@@ -123,9 +127,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 settings,
                 recovery,
                 lives,
-                peers,
+                connections.peers(),
                 nodeContext(),
-                transport.forEngine(AddressExchange.PROTOCOL),
+                connections.transport().forEngine(AddressExchange.PROTOCOL),
                 authority);
     }
 
@@ -137,17 +141,15 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     public void start() throws IOException {
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
-        lives.read();
+        lives.read(alone::prepare);
         disk.look();
         SharedFiles.dropDamaged(settings.dataDirectory(), settings.self());
         alone.check();
-        PeerService service = new PeerService(settings, lives, alone, executors, raft, () -> stopping);
         comparisons.start(lives.table().descriptors());
-        raft.listen(List.of(
-                new PeerRecipientCheck(settings.self()).guard(GrpcPeerCalls.service(service)), transport.service()));
+        raft.listen(connections.serve(new PeerService(settings, lives, alone, executors, raft, () -> stopping)));
         lives.recover(executors.threads());
         checks.start();
-        new HostTicks(resources, lives, alone, authority.exchange(), space, idleTimes, this::check).start();
+        new HostTicks(resources, lives, alone, authority.exchange(), space, idleTimes, this::check).start(ticker);
         alone.start(executors.scheduler());
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
     }
@@ -202,8 +204,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
-        ServedReplicas.Served served = new ReplicaAssembly(settings, directory, nodeContext(), idleStores, checks)
-                .of(file, lives.marks(id), new OtherMembers(peers, lives, settings.self(), id), group);
+        ServedReplicas.Served served = assembly()
+                .of(file, lives.marks(id), new OtherMembers(connections.peers(), lives, settings.self(), id), group);
+        served.shard().activity().onWork(ticker::wake);
         idleTimes.find(id).ifPresent(served.shard().time()::offer);
         served.driver().state().feed().connect(listenersOf(file.descriptor().shard()));
         comparisons.attach(served.shard(), served.driver(), served.shard().group());
@@ -212,14 +215,9 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     /** Serves a replica of a shard without a leader, and returns its store. */
     private ReplicaStore serveMultiMaster(ShardDescriptor shard, MultiMasterGroup group) {
-        UUID id = shard.groupId();
-        ReplicaStores stores = checks.storesOf(shard);
-        CheckpointedStore store = new CheckpointedStore(
-                stores, directory.live(id), directory.checkpoints(id), disk, new ReplicaHealth(shard.consensus()));
-        store.useChecks(stores);
-        CheckpointSchedule schedule =
-                new CheckpointSchedule(settings.checkpointInterval(), settings.checkpointBytes(), System.nanoTime());
-        MultiMasterReplica replica = new MultiMasterReplica(shard, group, store, nodeContext(), schedule);
+        CheckpointedStore store = assembly().multiMasterStore(shard);
+        MultiMasterReplica replica = new MultiMasterReplica(
+                shard, group, store, nodeContext(), assembly().multiMasterSchedule());
         if (!listenersOf(shard.shard()).isEmpty()) {
             log.error(
                     "[{}/{}] listeners hear nothing of a gossip shard; they need Raft or Paxos",
@@ -231,10 +229,14 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return store;
     }
 
+    private ReplicaAssembly assembly() {
+        return new ReplicaAssembly(settings, directory, nodeContext(), idleStores, checks);
+    }
+
     private NodeContext nodeContext() {
         return new NodeContext(
                 settings.self(),
-                peers,
+                connections.peers(),
                 addresses,
                 executors,
                 disk,
@@ -347,12 +349,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return alone.lossNotice();
     }
 
-    private List<String> contacts() {
-        return Stream.concat(alone.members().stream().map(Peer::address), addresses.addresses().stream())
-                .distinct()
-                .toList();
-    }
-
     /**
      * Promises durably that this replica does nothing with an entry until {@link #settleEntry}.
      *
@@ -400,7 +396,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
 
     /** Asks another node whether it keeps serving; false if it is about to stop or does not answer within a second. */
     public CompletableFuture<Boolean> stays(Peer peer) {
-        return peers.stays(peer.address()).exceptionally(silent -> false);
+        return connections.peers().stays(peer.address()).exceptionally(silent -> false);
     }
 
     @Override
@@ -428,6 +424,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** Returns a transport on this node's port for an engine or another protocol. */
     public PeerTransport transportOf(String protocol) {
         return resources.transportOf(protocol);
+    }
+
+    /** Returns a transport for a protocol whose calls are small and periodic, and may be delivered twice. */
+    public PeerTransport pollingTransportOf(String protocol) {
+        return connections.polling(protocol, transportOf(protocol));
     }
 
     /** Returns whether this node pings another, which it does while they share a Raft or Paxos shard. */
@@ -477,7 +478,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
             idleTimes.close();
             comparisons.close();
             preloads.close();
-            peers.close();
+            connections.peers().close();
             executors.close();
         }
     }
@@ -487,7 +488,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
             engines.closeOthers();
         } finally {
             alone.exchange().ifPresent(AddressExchange::close);
-            transport.close();
+            connections.closeStreams();
             if (port.isPresent()) {
                 port.get().close();
             }

@@ -122,9 +122,9 @@ final class ShardLives {
     }
 
     /** Reads what is to be served; before any group is opened. */
-    void read() throws IOException {
+    void read(Runnable afterListing) throws IOException {
         Map<UUID, String> damaged = new HashMap<>();
-        new StoredShards(config, directory, engines, damage, table, damaged).read();
+        new StoredShards(config, directory, engines, damage, table, damaged).read(afterListing);
         damaged.forEach((group, what) -> quarantine(file(group), Event.QUARANTINE, what));
         for (ShardDescriptor shard : table.descriptors()) {
 

@@ -208,7 +208,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
             Duration timeout,
             boolean prefixOnly,
             AppendListener listener) {
-        activity().note();
+        activity().noteWork();
         if (!gate.rejects(records, listener)) {
             appends.appendAll(records, concern, timeout, prefixOnly, listener);
         }
@@ -245,24 +245,26 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout) {
-        activity().note();
+        activity().noteWork();
         return gate.read(() -> reads.readBarrier(consistency, timeout));
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout) {
-        activity().note();
         // The gate's facts come from such reads of the metadata.
         boolean exempt = consistency instanceof ReadConsistency.Eventual
                 && descriptor.shard().equals(ShardId.METADATA);
-        return exempt
-                ? reads.query(query, consistency, timeout)
-                : gate.read(() -> reads.query(query, consistency, timeout));
+        if (exempt) {
+            activity().note();
+            return reads.query(query, consistency, timeout);
+        }
+        activity().noteWork();
+        return gate.read(() -> reads.query(query, consistency, timeout));
     }
 
     /** As {@link ShardReads#confirmedIndex}. */
     CompletableFuture<Long> confirmedIndex() {
-        activity().note();
+        activity().noteWork();
         return reads.confirmedIndex();
     }
 
@@ -310,7 +312,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void applied(long nanos) {
-        activity().note();
+        activity().noteWork();
         metrics.applied(nanos);
     }
 
@@ -359,11 +361,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     /** Returns the status if only an event can give this replica work: it is healthy, nothing waits, and it has no periodic duty. */
     Optional<LogStatus> idleStatus() {
-        if (PeriodicDuties.exist(state)
-                || dropping.isUnfinished()
-                || appends.hasWaiters()
-                || reads.hasWaiters()
-                || gate.refusal().isPresent()) {
+        if (PeriodicDuties.exist(state) || hasDeadlines() || gate.refusal().isPresent()) {
             return Optional.empty();
         }
         LogProgress progress = group.progress();
@@ -392,8 +390,8 @@ final class ShardReplica implements HostedShard, GroupEvents {
         shared.executors().workers().execute(this::parked);
     }
 
-    /** Called every few milliseconds, unless the replica is idle. */
-    void tick(long nowNanos) {
+    /** Is called unless the replica is idle. Returns true if the next call is needed within a few milliseconds. */
+    boolean tick(long nowNanos) {
         appends.expire(nowNanos);
         reads.expire(nowNanos);
         timers.tick(nowNanos);
@@ -401,6 +399,11 @@ final class ShardReplica implements HostedShard, GroupEvents {
         if (state.feed().hasSinks()) {
             state.feed().leads(leadership());
         }
+        return hasDeadlines() || state.timers().pending() > 0 || state.feed().hasSinks();
+    }
+
+    private boolean hasDeadlines() {
+        return appends.hasWaiters() || reads.hasWaiters() || dropping.isUnfinished();
     }
 
     boolean hasBacklog() {
@@ -425,7 +428,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     /** This replica leads and has applied what earlier leaders committed. */
     @Override
     public void leaderReady() {
-        activity().note();
+        activity().noteWork();
         appends.leaderReady();
     }
 
@@ -442,7 +445,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public void leaderLost() {
-        activity().note();
+        activity().noteWork();
         appends.leaderLost();
     }
 

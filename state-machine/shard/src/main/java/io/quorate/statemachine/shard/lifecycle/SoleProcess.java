@@ -13,6 +13,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.security.SecureRandom;
@@ -25,6 +26,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +50,9 @@ final class SoleProcess implements AddressExchange.Owner {
     private final ThreadOwner threads;
     private final NodeAuthority authority;
     private final Optional<AddressExchange> exchange;
+    private List<String> pinged = List.of();
+    private CompletableFuture<Void> preparing = CompletableFuture.completedFuture(null);
+
     /** Why this process takes part in nothing, if so. */
     private volatile Optional<String> refusal = Optional.empty();
 
@@ -77,11 +82,24 @@ final class SoleProcess implements AddressExchange.Owner {
     }
 
     /**
+     * Pings the members on another thread, so that the code for calls is loaded while the disk is checked. The answers are not used, because
+     * {@link #check} must ask as late as it can.
+     */
+    void prepare() {
+        pinged = survivingMembers().stream().map(Peer::address).distinct().toList();
+        preparing = CompletableFuture.runAsync(() -> pinged.forEach(peers::stays), work -> threads.task(
+                        config.self().node() + "-first-ping", Stop.INTERRUPT, work)
+                .start());
+    }
+
+    /**
      * To be called before this process takes part in anything.
      *
      * @throws DataDirectoryException if another process runs as this peer
      */
     void check() throws IOException {
+        preparing.exceptionally(unusable -> null).join();
+        pinged.forEach(peers::renew); // A member may have started since its ping failed.
         long now = config.wallClock().millis();
         CompletableFuture<Optional<String>> objection =
                 exchange.isPresent() ? exchange.get().open(now) : CompletableFuture.completedFuture(Optional.empty());
@@ -124,6 +142,13 @@ final class SoleProcess implements AddressExchange.Owner {
         return members;
     }
 
+    /** Returns the addresses of the members, and of all other known nodes. */
+    List<String> contacts() {
+        return Stream.concat(members().stream().map(Peer::address), addresses.addresses().stream())
+                .distinct()
+                .toList();
+    }
+
     /** A lost peer is not greeted: after a recovery of its own, it would answer that this node is the lost one. */
     private Collection<Peer> survivingMembers() {
         return members().stream().filter(member -> !isLost(member.id())).toList();
@@ -137,7 +162,7 @@ final class SoleProcess implements AddressExchange.Owner {
     /** Greets the members of all shards here every few seconds from now on. */
     void start(ScheduledExecutorService scheduler) {
         String greeting = "[" + config.self() + "] the greeting of the members of its shards";
-        PeriodicWork.start(scheduler, greeting, this::greet, GREET_SECONDS, TimeUnit.SECONDS);
+        PeriodicWork.onSharedInstants(scheduler, greeting, this::greet, () -> TimeUnit.SECONDS.toMillis(GREET_SECONDS));
         exchange.ifPresent(AddressExchange::start);
     }
 
@@ -160,7 +185,12 @@ final class SoleProcess implements AddressExchange.Owner {
 
     private void greet() {
         peers.forgetFailures();
-        identity.greetAll(this::refuse);
+        identity.greetAll(why -> {
+            if (!isRefused()) { // The answer may arrive on an event loop, and a refusal writes files.
+                threads.task(config.self().node() + "-refusal", Stop.FINISH, () -> refuse(why))
+                        .start();
+            }
+        });
     }
 
     /** Called by a thread of the transport. Whoever opens a group asks {@link #checkNotRefused} before and after. */

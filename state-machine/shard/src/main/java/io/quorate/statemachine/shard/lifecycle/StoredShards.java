@@ -42,13 +42,17 @@ record StoredShards(
         Map<UUID, String> damaged) {
     private static final Logger log = LoggerFactory.getLogger(StoredShards.class);
 
-    /** @throws IOException if something is foreign, of a newer version, or fails for another reason than damage */
-    void read() throws IOException {
+    /**
+     * @param afterListing runs when the table has the shard files, before the slow checks
+     * @throws IOException if something is foreign, of a newer version, or fails for another reason than damage
+     */
+    void read(Runnable afterListing) throws IOException {
         damage.load();
         for (ShardFile file : ShardFile.readAll(directory.shardFiles(), damage::unreadable)) {
             directory.checkCluster(file);
             table.load(file);
         }
+        afterListing.run();
         directory.storedGroups().stream()
                 .filter(group -> table.fileOf(group).isEmpty())
                 .forEach(damage::orphan);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.peer;
 
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.statemachine.transport.ControlStreams;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.Peer;
@@ -18,10 +19,12 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -89,11 +92,15 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     /** Refuses a greeting. Earlier builds stop too, but report a second process. */
     private static final long DECLARED_LOST = 2;
 
+    private static final String NODE_ROUTE = "node";
+    private static final String HEARTBEAT_ROUTE = "heartbeat";
+
     private static final UUID NO_GROUP = new UUID(0, 0);
 
     private final ClusterId cluster;
     private final Duration timeout;
     private final AddressBook book;
+    private final Optional<ControlStreams> control;
     private final Function<String, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Set<String> watched = ConcurrentHashMap.newKeySet();
@@ -115,6 +122,17 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
     public GrpcPeerCalls(
             ClusterId cluster, Duration timeout, Function<String, ManagedChannel> connect, AddressBook book) {
+        this(cluster, timeout, connect, book, Optional.empty());
+    }
+
+    /** @param control carries the heartbeats, pings and greetings */
+    public GrpcPeerCalls(
+            ClusterId cluster,
+            Duration timeout,
+            Function<String, ManagedChannel> connect,
+            AddressBook book,
+            Optional<ControlStreams> control) {
+        this.control = control;
         this.book = book;
         this.cluster = cluster;
         this.timeout = timeout;
@@ -250,12 +268,21 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
     /** A {@code HeartbeatMessage} and its answer. */
     public CompletableFuture<byte[]> heartbeat(String address, byte[] message) {
-        return call(HEARTBEAT, channelTo(address), message, SIGN_TIMEOUT);
+        return poll(address, HEARTBEAT_ROUTE, HEARTBEAT, message, SIGN_TIMEOUT);
     }
 
     private CompletableFuture<long[]> call(String address, PeerMessage.Call question, Duration within) {
-        return call(CALL, channelTo(address), PeerMessage.encode(question), within)
+        return poll(address, NODE_ROUTE, CALL, PeerMessage.encode(question), within)
                 .thenApply(PeerMessage::decodeAnswer);
+    }
+
+    private CompletableFuture<byte[]> poll(
+            String address, String route, MethodDescriptor<byte[], byte[]> method, byte[] request, Duration within) {
+        ControlStreams.UnaryCall unary =
+                left -> call(method, channelTo(address), request, left).thenApply(Bytes::wrap);
+        return control.map(streams -> streams.call(address, route, Bytes.wrap(request), within, unary))
+                .orElseGet(() -> unary.make(within))
+                .thenApply(Bytes::toArray);
     }
 
     private CompletableFuture<byte[]> call(
@@ -349,12 +376,35 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     /** The serving side, to be mounted on the node's port. */
     public static ServerServiceDefinition service(Handler handler) {
         return ServerServiceDefinition.builder("quorate.Peer")
-                .addMethod(CALL, serving(message -> handler.answer(PeerMessage.decodeCall(message))
-                        .thenApply(numbers -> PeerMessage.encodeAnswer(numbers[0], numbers[1], numbers[2]))))
+                .addMethod(CALL, serving(message -> answer(handler, PeerMessage.decodeCall(message))))
                 .addMethod(ENTRIES, serving(message -> handler.entries(PeerMessage.decodeCall(message))
                         .thenApply(entries -> EntryFrames.encode(entries).toArray())))
                 .addMethod(HEARTBEAT, serving(message -> CompletableFuture.completedFuture(handler.heartbeat(message))))
                 .build();
+    }
+
+    /** Serves the calls that concern the node itself on the control streams too. Those about a group may block, and name their recipient. */
+    public static void serve(Handler handler, ControlStreams streams, Executor greetings) {
+        streams.serve(
+                HEARTBEAT_ROUTE,
+                message -> CompletableFuture.completedFuture(Bytes.wrap(handler.heartbeat(message.toArray()))));
+        streams.serve(NODE_ROUTE, message -> {
+            PeerMessage.Call call = PeerMessage.decodeCall(message.toArray());
+            CompletableFuture<byte[]> answer =
+                    switch (call.operation()) {
+                        case STAYS -> answer(handler, call);
+                        // It lists the members, which waits for a group that is being created.
+                        case PRESENCE ->
+                            CompletableFuture.completedFuture(call)
+                                    .thenComposeAsync(greeting -> answer(handler, greeting), greetings);
+                        default -> throw new IllegalArgumentException(call.operation() + " needs a unary call");
+                    };
+            return answer.thenApply(Bytes::wrap);
+        });
+    }
+
+    private static CompletableFuture<byte[]> answer(Handler handler, PeerMessage.Call call) {
+        return handler.answer(call).thenApply(numbers -> PeerMessage.encodeAnswer(numbers[0], numbers[1], numbers[2]));
     }
 
     private static ServerCallHandler<byte[], byte[]> serving(Function<byte[], CompletableFuture<byte[]>> handler) {

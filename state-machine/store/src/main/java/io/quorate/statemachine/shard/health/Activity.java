@@ -8,6 +8,7 @@ public final class Activity {
 
     private final AtomicInteger checks = new AtomicInteger();
     private volatile Runnable onWake = () -> {};
+    private volatile Runnable onWork = () -> {};
 
     /** @param listener must not block or call the replica */
     public void onWake(Runnable listener) {
@@ -19,6 +20,17 @@ public final class Activity {
         if (checks.get() != 0 && checks.getAndSet(0) == QUIET_CHECKS) {
             onWake.run();
         }
+    }
+
+    /** @param listener must be cheap, and must not block or call the replica */
+    public void onWork(Runnable listener) {
+        onWork = listener;
+    }
+
+    /** Notes an event that may have a deadline, or may use the disk. */
+    public void noteWork() {
+        note();
+        onWork.run();
     }
 
     /** Counts a check, and returns {@link #isQuiet}. */

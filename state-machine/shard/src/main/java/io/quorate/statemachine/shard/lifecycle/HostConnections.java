@@ -1,0 +1,54 @@
+package io.quorate.statemachine.shard.lifecycle;
+
+import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
+import io.quorate.statemachine.shard.peer.PeerRecipientCheck;
+import io.quorate.statemachine.transport.ControlStreams;
+import io.quorate.statemachine.transport.EngineTransport;
+import io.quorate.statemachine.transport.PolledTransport;
+import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
+
+/** A host's connections to other nodes, apart from those of Ratis. */
+record HostConnections(GrpcPeerCalls peers, EngineTransport transport, ControlStreams control) {
+    private static final Duration PEER_TIMEOUT = Duration.ofSeconds(2);
+
+    static HostConnections of(HostSettings settings, AddressBook addresses, NodeExecutors executors) {
+        ControlStreams control =
+                new ControlStreams(settings.cluster(), settings.connect(), executors.scheduler(), executors.workers());
+        return new HostConnections(
+                new GrpcPeerCalls(
+                        settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses, Optional.of(control)),
+                new EngineTransport(settings.cluster(), settings.connect(), executors.threads()),
+                control);
+    }
+
+    /** Begins to answer other nodes, and returns the services that the port must offer for that. */
+    List<ServerServiceDefinition> serve(PeerService service) {
+        String name = service.config().self().node() + "-greeting";
+        GrpcPeerCalls.serve(service, control, service.executors().threads().cachedPool(name, Stop.INTERRUPT));
+        PeriodicWork.start(
+                service.executors().scheduler(), "closing unused streams", control::closeUnused, 1, TimeUnit.MINUTES);
+        return List.of(
+                new PeerRecipientCheck(service.config().self()).guard(GrpcPeerCalls.service(service)),
+                transport.service(),
+                control.service());
+    }
+
+    PeerTransport polling(String protocol, PeerTransport plain) {
+        return new PolledTransport(protocol, plain, control);
+    }
+
+    /** Ends the streams, for which the port would wait when it closes. */
+    void closeStreams() {
+        control.close();
+        transport.close();
+    }
+}
