@@ -8,12 +8,15 @@ import io.quorate.server.QuorateServer;
 import io.quorate.server.ServerBuilder;
 import io.quorate.server.support.DaemonSupport;
 import io.quorate.server.tls.TlsMaterial;
+import io.quorate.statemachine.concurrent.DaemonThreads;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.rocksdb.NativeLibrary;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.statemachine.store.StateStoreException;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -46,6 +49,7 @@ public final class NodeDaemon implements AutoCloseable {
      * @throws IOException if a port is taken or what the directory holds cannot be opened; says which
      */
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications) throws IOException {
+        DaemonThreads.unstarted("load-rocksdb", NodeDaemon::loadRocksDb).start();
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
             return new NodeDaemon(config, startServer(config, jars.catalog()), jars);
@@ -53,6 +57,15 @@ public final class NodeDaemon implements AutoCloseable {
             try (jars) {
                 throw e;
             }
+        }
+    }
+
+    /** Unpacks the native library while the HTTP server starts. */
+    private static void loadRocksDb() {
+        try {
+            NativeLibrary.load();
+        } catch (StateStoreException e) {
+            log.debug("the node loads RocksDB again, and reports the failure", e);
         }
     }
 

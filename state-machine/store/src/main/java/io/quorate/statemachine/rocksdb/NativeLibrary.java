@@ -12,9 +12,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Loads RocksDB's native code. Left alone, RocksDB unpacks 15 MB into the temporary directory at every start and removes them
  * at an orderly exit only: a process that is killed often would fill the disk. Here the file is removed as soon as it is loaded,
- * since the kernel keeps it for as long as it is mapped.
+ * since the kernel keeps it for as long as it is mapped. API: internal.
  */
-final class NativeLibrary {
+public final class NativeLibrary {
     private static final Logger log = LoggerFactory.getLogger(NativeLibrary.class);
     /** RocksDB's own variable: a directory to unpack into and to leave alone. */
     private static final String GIVEN_DIRECTORY = "ROCKSDB_SHAREDLIB_DIR";
@@ -26,7 +26,7 @@ final class NativeLibrary {
      *
      * @throws StateStoreException if it cannot be unpacked or loaded, or its version is not supported
      */
-    static synchronized void load() {
+    public static synchronized void load() {
         try {
             if (System.getenv(GIVEN_DIRECTORY) == null) {
                 unpackAndRemove();
