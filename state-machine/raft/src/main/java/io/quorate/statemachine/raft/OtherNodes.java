@@ -66,7 +66,8 @@ final class OtherNodes implements NodeWatch {
         this.ratis = ratis;
         this.shards = shards;
         this.executors = executors;
-        this.heartbeats = new SharedHeartbeats(config.cluster(), config.raft().pace(), calls::heartbeat);
+        this.heartbeats = new SharedHeartbeats(
+                config.cluster(), config.raft().pace(), config.raft().hasDefaultTimeouts(), calls::heartbeat);
         this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, this::lost, address -> executors
                 .scheduler()
                 .execute(() -> safely(() -> reachedAgain(address))));
@@ -78,15 +79,14 @@ final class OtherNodes implements NodeWatch {
     }
 
     void start() {
-        PeriodicWork.start(
+        PeriodicWork.onSharedInstants(
                 executors.heartbeats(),
                 "[" + self + "] the heartbeat for all shards",
                 heartbeats::look,
-                heartbeats.periodMillis(),
-                TimeUnit.MILLISECONDS);
+                heartbeats::periodMillis);
         ScheduledExecutorService scheduler = executors.scheduler();
         String look = "[" + self + "] the look through connections to other nodes";
-        PeriodicWork.start(scheduler, look, links::look, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        PeriodicWork.onSharedInstants(scheduler, look, links::look, () -> LOOK_MILLIS);
         PeriodicWork.start(scheduler, look, () -> calls.retain(addresses()), RETAIN_SECONDS, TimeUnit.SECONDS);
     }
 

@@ -3,9 +3,11 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
+import io.quorate.statemachine.raft.compat.LazyWriteBuffers;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
 import io.quorate.statemachine.raft.compat.RatisRoles;
+import io.quorate.statemachine.raft.election.ElectionCrowd;
 import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.statemachine.raft.group.LocalCalls;
 import io.quorate.statemachine.raft.group.RaftRecipientCheck;
@@ -34,6 +36,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.RunningClock;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -46,10 +50,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -61,6 +65,7 @@ import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.util.ExitUtils;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -81,6 +86,9 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final RatisNode node;
     private final RatisDialer dialer;
     private final RunningClock clock;
+    private final ElectionCrowd crowd = new ElectionCrowd();
+    private final Ticker ticker;
+    private final GroupResources resources;
     private final CheckpointService checkpoints;
 
     /** The revision of the address book at the last tick. */
@@ -98,9 +106,18 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.groups = new RatisGroups(this::server, calls, host.threads());
         this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
         RatisSettings settings = config.raft();
+        this.ticker = new Ticker(
+                host.executors().scheduler(),
+                settings.tickMillis(),
+                settings.electionTimeoutMin().toMillis());
         this.clock = RunningClock.system(
                 settings.tickMillis(), settings.electionTimeoutMax().toMillis());
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
+        this.resources = new GroupResources(
+                ticker,
+                host.threads().cachedPool(config.self().node() + "-raft", Stop.FINISH),
+                new LazyWriteBuffers(directory.root().resolve("zeros")),
+                crowd);
         directory.reveal();
         DurableFiles.deleteTree(host.incomingCheckpoints());
         this.checkpoints = new CheckpointService(
@@ -161,6 +178,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
             directory.reveal();
         }
         dialer.install(server);
+        crowd.setGroups(
+                StreamSupport.stream(server.getGroupIds().spliterator(), false).count());
+        ScheduledExecutorService scheduler = host.executors().scheduler();
+        String name = "[" + config.self() + "] periodic work of Raft";
+        PeriodicWork.onSharedInstants(scheduler, name, this::eachSecond, () -> 1000); // Opening many groups takes long.
         try {
             server.start();
         } catch (ExitUtils.ExitException e) {
@@ -176,14 +198,15 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         }
         nodes.start();
         host.transport().serve(checkpoints);
-        ScheduledExecutorService scheduler = host.executors().scheduler();
-        String name = "[" + config.self() + "] periodic work of Raft";
-        PeriodicWork.start(scheduler, name, this::tick, config.raft().tickMillis(), TimeUnit.MILLISECONDS);
-        PeriodicWork.start(scheduler, name, this::eachSecond, 1, TimeUnit.SECONDS);
+
+        ticker.start(this::tick, failure -> log.error("{} failed; it is tried again", name, failure));
     }
 
     private void eachSecond() {
         all().forEach(RatisGroup::adaptDivision);
+        if (server.getLifeCycleState() == LifeCycle.State.RUNNING) {
+            crowd.setGroups(all().count());
+        }
         checkpoints.expire();
     }
 
@@ -207,7 +230,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     /** Ratis asks for the state machine of each group that it opens. */
     private StateMachine stateMachine(RaftGroupId id) {
         host.file(id.getUuid()).memory().ifPresent(votes -> sync.remember(id, toMemory(votes)));
-        return host.attach(id.getUuid(), driver -> new RatisGroup(driver, node, host))
+        return host.attach(id.getUuid(), driver -> new RatisGroup(driver, node, host, resources))
                 .machine();
     }
 
@@ -219,11 +242,17 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         return host.groups().filter(RatisGroup.class::isInstance).map(RatisGroup.class::cast);
     }
 
-    private void tick() {
-        clock.tick();
+    private boolean tick() {
         long now = System.nanoTime();
-        all().forEach(group -> group.tick(now));
+        clock.tick();
+        boolean busy = crowd.advance(now);
+        for (RatisGroup group : all().toList()) {
+            busy |= group.tick(now);
+        }
+
         followMoves();
+        clock.expectTickIn(busy ? config.raft().tickMillis() : ticker.longestMillis());
+        return busy;
     }
 
     private void followMoves() {
@@ -334,7 +363,13 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public byte[] heartbeat(byte[] message) {
-        return new HeartbeatReceiver(config.cluster(), this::server, sync::leaderHeard).take(message);
+        return new HeartbeatReceiver(
+                        config.cluster(),
+                        this::server,
+                        group -> find(group).filter(RatisGroup::isStarted).isPresent(),
+                        sync::leaderHeard,
+                        config.raft().hasDefaultTimeouts())
+                .take(message);
     }
 
     @Override
@@ -373,6 +408,10 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         }
         // A leader that gave up while it was sending leaves streams open, and Ratis would wait three seconds for each.
         others.forEach(peer -> connections.renew(peer.id()));
-        server.close();
+        try {
+            server.close();
+        } finally {
+            resources.buffers().close();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.raft;
 
-import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import io.quorate.statemachine.raft.compat.UpdaterSignal;
 import io.quorate.statemachine.raft.election.Campaign;
 import io.quorate.statemachine.raft.election.Candidacy;
@@ -29,6 +28,7 @@ import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupVoters;
@@ -60,6 +60,7 @@ import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
@@ -81,6 +82,7 @@ final class RatisGroup implements ConsensusGroup {
     private final Resignation resignation;
     private final Succession succession;
     private final WitnessLeader witness;
+    private final GroupResources resources;
 
     /** The state machine of a hosted shard. */
     private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
@@ -90,6 +92,12 @@ final class RatisGroup implements ConsensusGroup {
         Machine(ReplicaDriver driver, RaftSync sync, Runnable reopen) {
             super(driver, sync);
             this.reopen = reopen;
+        }
+
+        @Override
+        public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
+            super.initialize(server, groupId, storage);
+            resources.install(server.getDivision(groupId), node.times());
         }
 
         /**
@@ -144,9 +152,11 @@ final class RatisGroup implements ConsensusGroup {
         }
     }
 
-    RatisGroup(ReplicaDriver driver, RatisNode node, HostContext host) {
+    RatisGroup(ReplicaDriver driver, RatisNode node, HostContext host, GroupResources resources) {
+
         ShardDescriptor shard = driver.state().descriptor();
         UUID group = shard.groupId();
+        this.resources = shard.shard().equals(ShardId.METADATA) ? resources.withPrecedence() : resources;
         this.node = node;
         this.id = RaftGroupId.valueOf(group);
         this.machine = new Machine(driver, node.sync(), () -> host.reopen(group));
@@ -303,6 +313,7 @@ final class RatisGroup implements ConsensusGroup {
 
     @Override
     public CompletableFuture<Long> readIndex() {
+        resources.ticker().wake();
         return probe.readIndex();
     }
 
@@ -417,18 +428,24 @@ final class RatisGroup implements ConsensusGroup {
         return new long[] {log.term(), log.flushedIndex(), log.termAtIndex()};
     }
 
-    /** Called every few milliseconds. */
-    void tick(long nowNanos) {
+    /** Returns true if the next call is needed within a few milliseconds. */
+    boolean tick(long nowNanos) {
         probe.tick();
         if (context.state().isWitness()) {
             witness.look(nowNanos);
         }
         LeaderSilence.Verdict verdict = silence.check(nowNanos);
         if (verdict == LeaderSilence.Verdict.TIMED_OUT) {
-            view.leader().map(Peer::address).ifPresent(succession::nodeGone);
+            view.leader().map(Peer::address).ifPresent(this::nodeGone);
         } else if (verdict == LeaderSilence.Verdict.LATE) {
-            resignation.ask(succession::nodeGone);
+            resignation.ask(this::nodeGone);
         }
+        return probe.hasOpenRounds() || silence.isLate() || context.state().isWitness() && view.leads();
+    }
+
+    /** Returns whether Ratis has created the division, and it is not being closed. */
+    boolean isStarted() {
+        return machine.durability().isPresent() && !context.health().isClosing();
     }
 
     AppliedState state() {
@@ -437,15 +454,14 @@ final class RatisGroup implements ConsensusGroup {
 
     /** Called about once a second. */
     void adaptDivision() {
-        view.open().ifPresent(division -> {
-            UpdaterSignal.replace(division);
-            PauseAwareTimeouts.install(division, node.times()::trustMillis, node.times()::longestMillis);
-        });
+        view.open().ifPresent(UpdaterSignal::replace);
     }
 
-    /** The process at an address has ended. */
+    /** The node at an address has ended, resigned or fallen silent. */
     void nodeGone(String address) {
-        succession.nodeGone(address);
+        if (view.leader().filter(leader -> leader.address().equals(address)).isPresent()) {
+            resources.crowd().succeed(succession.attemptAgainst(address));
+        }
     }
 
     /** A vote, a term or a snapshot could not be made durable, or this replica must not lead: it must not continue. */

@@ -49,6 +49,10 @@ public record RatisSettings(
     static final int ENTRY_OVERHEAD_BYTES = 1024 + WriteLimits.SHIPPING_BYTES;
 
     private static final int SEGMENTS_IN_HEAP = 96;
+
+    /** An fsync that changes a file's length must also write the file system's journal. Larger steps delay the fsync that takes them. */
+    private static final int MAX_PREALLOCATED_BYTES = 256 << 10;
+
     private static final Duration SEND_DELAY = Duration.ofMillis(10);
 
     private static final Duration DEFAULT_TIMEOUT_MIN = Duration.ofMillis(1500);
@@ -167,7 +171,7 @@ public record RatisSettings(
         return hasDefaultTimeouts() ? DEFAULT_PACE.multipliedBy(2) : electionTimeoutMax;
     }
 
-    private boolean hasDefaultTimeouts() {
+    boolean hasDefaultTimeouts() {
         return electionTimeoutMin.equals(DEFAULT_TIMEOUT_MIN) && electionTimeoutMax.equals(DEFAULT_TIMEOUT_MAX);
     }
 
@@ -252,7 +256,7 @@ public record RatisSettings(
         p.set("raft.server.leaderelection.leader.step-down.wait-time", "36500d");
         p.set("raft.server.log.append-entries.compose.enabled", "false");
         p.set("raft.server.log.log-metadata.enabled", "false");
-        p.set("raft.server.log.preallocated.size", "4KB");
+        p.set("raft.server.log.preallocated.size", Math.min(MAX_PREALLOCATED_BYTES, segmentBytes / 16) + "");
         p.set("raft.server.log.read.lock.enabled", "false");
         p.set("raft.server.log.segment.size.max", segmentBytes + "");
         p.set("raft.server.log.segment.cache.num.max", "2");

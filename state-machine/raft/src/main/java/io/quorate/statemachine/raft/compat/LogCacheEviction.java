@@ -55,6 +55,11 @@ public final class LogCacheEviction {
         makeUpMissedEvictions(cache);
     }
 
+    /** Returns the log's writer, and opens the log if that has not happened yet. */
+    static Object workerOf(RaftServer.Division division) {
+        return WORKER.get(((Supplier<?>) RAFT_LOG.get(STATE.get(division))).get());
+    }
+
     /**
      * Ratis evicts one unapplied segment for each new one, and none if its thread misses the signal. A second pass works off that excess.
      * The policy needs a proxy because one of its parameter types is not public.

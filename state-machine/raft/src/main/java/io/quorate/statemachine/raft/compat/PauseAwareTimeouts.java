@@ -2,6 +2,8 @@ package io.quorate.statemachine.raft.compat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
@@ -11,7 +13,7 @@ import org.apache.ratis.util.TimeDuration;
  * Keeps Ratis from taking this node's own pause for the silence of others. After a pause, its leader would step down for lack of answers
  * ({@code LeaderStateImpl.checkLeadership}, 3.3.0), and its follower would grant a pre-vote ({@code FollowerState.isCurrentLeaderValid}).
  * Both judge while they hold the division's lock, and get the extended timeouts. Ratis reads the length of its sleeps without that lock,
- * and gets the configured ones.
+ * and gets the configured ones. On a node with many groups, it first waits here for its turn, or gets a longer upper bound.
  */
 public final class PauseAwareTimeouts implements DivisionProperties {
     private static final PrivateMember PROPERTIES =
@@ -24,26 +26,52 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     private static final PrivateMember STEP_DOWN_WAIT =
             PrivateMember.field("TimeDuration", "RaftServerImpl", "leaderStepDownWaitTime");
 
-    static final List<Requirement> REQUIRED = List.of(PROPERTIES, STEP_DOWN_WAIT);
+    /** Until this is called, Ratis takes a group's timeouts from the server's settings. */
+    private static final PrivateMember END_FIRST_ELECTION =
+            PrivateMember.method("void", "RaftServerImpl", "setFirstElection", "Object");
+
+    static final List<Requirement> REQUIRED = List.of(PROPERTIES, STEP_DOWN_WAIT, END_FIRST_ELECTION);
+
+    /** What a node with many groups does to their elections. */
+    public interface Crowd {
+        boolean isCrowded();
+
+        /** Returns what is added to the timeouts whose expiry takes no turn. */
+        long spreadMillis();
+
+        /** Blocks until a group without a leader may begin its election timeout. */
+        void awaitTurn(BooleanSupplier lacksLeader);
+    }
 
     private final RaftServer.Division division;
     private final DivisionProperties configured;
     private final LongSupplier trustMillis;
     private final LongSupplier longestMillis;
+    private final Crowd crowd;
+    private final AtomicLong turns = new AtomicLong();
 
-    private PauseAwareTimeouts(RaftServer.Division division, LongSupplier trustMillis, LongSupplier longestMillis) {
+    private PauseAwareTimeouts(
+            RaftServer.Division division, LongSupplier trustMillis, LongSupplier longestMillis, Crowd crowd) {
+        this.crowd = crowd;
         this.division = division;
         this.configured = division.properties();
         this.trustMillis = trustMillis;
         this.longestMillis = longestMillis;
     }
 
-    /** Replaces the division's timeouts, unless that was done before. */
-    public static void install(RaftServer.Division division, LongSupplier trustMillis, LongSupplier longestMillis) {
-        if (!(division.properties() instanceof PauseAwareTimeouts)) {
-            STEP_DOWN_WAIT.set(division, millis(division.properties().maxRpcTimeoutMs()));
-            PROPERTIES.set(division, new PauseAwareTimeouts(division, trustMillis, longestMillis));
+    /** Replaces the division's timeouts. Must be called before the group starts. */
+    public static void install(
+            RaftServer.Division division, LongSupplier trustMillis, LongSupplier longestMillis, Crowd crowd) {
+        STEP_DOWN_WAIT.set(division, millis(division.properties().maxRpcTimeoutMs()));
+        PROPERTIES.set(division, new PauseAwareTimeouts(division, trustMillis, longestMillis, crowd));
+        if (crowd.isCrowded()) {
+            END_FIRST_ELECTION.invoke(division, "many groups");
         }
+    }
+
+    private boolean lacksLeader() {
+        return division.getInfo().getLeaderId() == null
+                && !division.getInfo().getLifeCycleState().isClosingOrClosed();
     }
 
     /** A leader that has removed itself sleeps this long with the lock held, so the extension has a bound. */
@@ -56,14 +84,20 @@ public final class PauseAwareTimeouts implements DivisionProperties {
 
     @Override
     public int minRpcTimeoutMs() {
+        if (crowd.isCrowded() && RatisThreads.isTimingAFollower() && !Thread.holdsLock(division)) {
+            long turn = turns.incrementAndGet(); // This ends the turn of an election that was lost.
+            crowd.awaitTurn(() -> turns.get() == turn && lacksLeader());
+        }
         return configured.minRpcTimeoutMs();
     }
 
     @Override
     public TimeDuration maxRpcTimeout() {
-        return Thread.holdsLock(division)
-                ? millis(Math.min(longestMillis.getAsLong(), Integer.MAX_VALUE))
-                : configured.maxRpcTimeout();
+        if (Thread.holdsLock(division)) {
+            return millis(Math.min(longestMillis.getAsLong() + crowd.spreadMillis(), Integer.MAX_VALUE));
+        }
+        boolean hadTurn = RatisThreads.isTimingAFollower() && lacksLeader();
+        return millis(configured.maxRpcTimeoutMs() + (hadTurn ? 0 : crowd.spreadMillis()));
     }
 
     @Override

@@ -35,6 +35,8 @@ public final class RatisCompatibility {
                                 FollowerCatchUp.REQUIRED,
                                 LogCacheEviction.REQUIRED,
                                 FollowerTransactions.REQUIRED,
+                                SharedServerPool.REQUIRED,
+                                LazyWriteBuffers.REQUIRED,
                                 MembershipFailures.REQUIRED,
                                 RatisMetricTexts.REQUIRED)
                         .flatMap(List::stream));

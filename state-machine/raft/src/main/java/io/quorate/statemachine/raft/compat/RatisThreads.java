@@ -10,6 +10,7 @@ public final class RatisThreads {
     private static final Pattern ELECTION = Pattern.compile("LeaderElection\\d+$");
 
     private static final String APPLYING = "StateMachineUpdater";
+    private static final String FOLLOWING = "FollowerState";
 
     /** Ratis appends the simple name of each of these classes to the name of its thread, in {@code generateUnifiedName}. */
     static final List<Requirement> REQUIRED = List.of(
@@ -18,6 +19,8 @@ public final class RatisThreads {
                     "server.impl.LeaderElection",
                     "generateUnifiedName",
                     "setThreadGroup"),
+            RatisClasses.texts(
+                    "name of the thread that times a follower", "server.impl." + FOLLOWING, "generateUnifiedName"),
             RatisClasses.texts("name of the thread that applies", "server.impl." + APPLYING, "generateUnifiedName"));
 
     private RatisThreads() {}
@@ -34,6 +37,11 @@ public final class RatisThreads {
                 .anyMatch(thread -> thread != election
                         && thread.isAlive()
                         && ELECTION.matcher(thread.getName()).find());
+    }
+
+    /** Returns true on the thread that waits for a follower's election timeout. Ratis interrupts it when that role ends. */
+    static boolean isTimingAFollower() {
+        return Thread.currentThread().getName().endsWith(FOLLOWING);
     }
 
     /**

@@ -24,6 +24,7 @@ public final class LeaderSilence {
     private final LongSupplier silenceMillis;
     private long dueNanos;
     private boolean reported;
+    private boolean overdue;
 
     /** @param silenceMillis the time since the leader's last message; 0 if this replica follows no leader, or is handling a message */
     public LeaderSilence(ElectionTimes times, LongSupplier silenceMillis, long nowNanos) {
@@ -42,12 +43,18 @@ public final class LeaderSilence {
         long left = times.longestMillis() - silence;
         long untilLate = silence < late ? late - silence : late;
         dueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(left > 0 ? Math.min(left, untilLate) : late);
+        overdue = silence >= late && left > 0;
         boolean first = !reported;
         reported = left <= 0;
         if (left <= 0) {
             return first ? Verdict.TIMED_OUT : Verdict.NOTHING_NEW;
         }
         return silence >= late ? Verdict.LATE : Verdict.NOTHING_NEW;
+    }
+
+    /** Returns true if the last check found heartbeats overdue, and the timeout still to come. */
+    public boolean isLate() {
+        return overdue;
     }
 
     /** Returns true if this voter would help another one to replace the leader. */

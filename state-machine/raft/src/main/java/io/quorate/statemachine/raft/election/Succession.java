@@ -78,6 +78,28 @@ public final class Succession {
                 && view.leader().map(Peer::address).map(gone::test).orElse(true);
     }
 
+    /** Returns {@link #nodeGone} in a form that can wait for its turn. */
+    public ElectionTurns.Attempt attemptAgainst(String address) {
+        return new ElectionTurns.Attempt() {
+            @Override
+            public boolean isNeeded() {
+                try {
+                    return view.leader()
+                            .map(Peer::address)
+                            .map(leader -> leader.equals(address) && gone.test(address))
+                            .orElse(true);
+                } catch (GroupClosedException closed) {
+                    return false;
+                }
+            }
+
+            @Override
+            public void begin() {
+                nodeGone(address);
+            }
+        };
+    }
+
     /** Called by any thread; does not block. */
     public void nodeGone(String address) {
         work(() -> takeTurn(address));

@@ -111,6 +111,10 @@ public final class ReadProbe implements FollowerStreams.Listener {
         }
     }
 
+    public boolean hasOpenRounds() {
+        return !open.isEmpty();
+    }
+
     private void checkLeads(long term) {
         if (!view.leads() || view.term() != term) {
             throw new ReadUnavailableException(RejectReason.NOT_LEADER, "this replica does not lead (any more)");

@@ -12,7 +12,8 @@ import java.util.UUID;
 
 /**
  * Format of a shared heartbeat: {@code u8 version, 16 cluster id} and for each group {@code 16 group id, u64 term}. The answer is
- * {@code u8 version} and a bit for each group, in the same order, lowest first: whether its follower took it.
+ * {@code u8 version} and a bit for each group, in the same order, lowest first: whether its follower took it. One more bit says
+ * that the node tolerates the longer period; earlier releases neither set nor read it.
  */
 public final class HeartbeatMessage {
     private static final byte VERSION = 1;

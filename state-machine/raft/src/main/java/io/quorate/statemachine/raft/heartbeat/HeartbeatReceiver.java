@@ -6,7 +6,9 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
 import java.io.IOException;
 import java.util.BitSet;
+import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.DivisionInfo;
@@ -16,10 +18,23 @@ import org.apache.ratis.server.RaftServer;
 public final class HeartbeatReceiver {
     private final ClusterId cluster;
     private final Supplier<RaftServer> server;
+    private final Predicate<UUID> started;
     private final Consumer<RaftGroupId> heard;
+    private final boolean patient;
 
-    /** @param heard is told each group that takes a heartbeat */
-    public HeartbeatReceiver(ClusterId cluster, Supplier<RaftServer> server, Consumer<RaftGroupId> heard) {
+    /**
+     * @param started whether a group has been opened; Ratis blocks a caller that asks for a group while it creates it
+     * @param heard is told each group that takes a heartbeat
+     * @param patient whether this node's timeouts allow the longer period of {@link SharedHeartbeats}
+     */
+    public HeartbeatReceiver(
+            ClusterId cluster,
+            Supplier<RaftServer> server,
+            Predicate<UUID> started,
+            Consumer<RaftGroupId> heard,
+            boolean patient) {
+        this.started = started;
+        this.patient = patient;
         this.heard = heard;
         this.cluster = cluster;
         this.server = server;
@@ -36,12 +51,13 @@ public final class HeartbeatReceiver {
         if (heartbeat.cluster().equals(cluster)) {
             for (int i = 0; i < heartbeat.groups().size(); i++) {
                 Led led = heartbeat.groups().get(i);
-                if (take(led)) {
+                if (started.test(led.group()) && take(led)) {
                     taken.set(i);
                     heard.accept(RaftGroupId.valueOf(led.group()));
                 }
             }
         }
+        taken.set(heartbeat.groups().size(), patient);
         return HeartbeatMessage.encodeAnswer(taken);
     }
 

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,10 +21,21 @@ import org.slf4j.LoggerFactory;
  * lack nothing; all others hear from their own leader by what it sends them. One that did not take it, for whatever reason, falls silent
  * here, and is sent a heartbeat of its own when that is due.
  *
+ * <p>If many followers have work at once, their senders wait for a processor, and elections would only add to the load. The message then
+ * also covers those that are overdue, for up to 30 s. A single sender that hangs gets no such cover.
+ *
+ * <p>Nodes of earlier releases may time out after 150 ms. The period therefore doubles only while this node and the nodes of all its
+ * followers have the default timeouts, which they say in each answer.
+ *
  * <p>{@link #look} belongs to one thread; all else may be called by any.
  */
 public final class SharedHeartbeats {
     private static final Logger log = LoggerFactory.getLogger(SharedHeartbeats.class);
+
+    private static final int FEW_FOLLOWERS = 32;
+    private static final int FEW_BUSY_FOLLOWERS = 8;
+    private static final long COVER_MILLIS = 30_000;
+    private static final long SPACING_MILLIS_PER_FOLLOWER = 50;
 
     /** A follower of a group that is led here. */
     public interface Follower {
@@ -38,11 +50,20 @@ public final class SharedHeartbeats {
         /** True if it has all entries, knows what is committed, and need not be sent a heartbeat of its own yet. */
         boolean isQuiet();
 
+        /** Returns true if it is a member whose sender runs, and was quiet or answered that sender within this time. */
+        boolean workedWithin(long millis);
+
         /** It took a shared heartbeat. */
         void answered();
 
+        /** It did not take one, or its node did not answer. */
+        void refused();
+
         /** Has its sender, which sleeps while its follower is quiet, send what there is to send, be it a heartbeat of its own. */
         void wake();
+
+        /** The same, but leaves all work to the sender's thread, so that it waits for no other thread. */
+        void signal();
     }
 
     /** Brings a message to a node, and its answer back; fails within about a second if there is none. */
@@ -55,12 +76,27 @@ public final class SharedHeartbeats {
     private final Link link;
     private final long periodMillis;
     private final long dueMillis;
+    private final boolean patient;
     private final Set<Follower> followers = ConcurrentHashMap.newKeySet();
     /** The last message to each node. Another one waits for its answer. */
     private final Map<String, CompletableFuture<?>> sent = new HashMap<>();
 
+    /** The nodes whose last answer allowed the longer period. */
+    private final Set<String> patientNodes = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean relaxed;
+
+    /** As of the last {@link #look}. */
+    private volatile int busyFollowers;
+
     /** @param pace at most the shortest election timeout; a heartbeat is due at half of it */
     public SharedHeartbeats(ClusterId cluster, Duration pace, Link link) {
+        this(cluster, pace, false, link);
+    }
+
+    /** @param patient whether this node's timeouts allow the longer period */
+    public SharedHeartbeats(ClusterId cluster, Duration pace, boolean patient, Link link) {
+        this.patient = patient;
         this.cluster = cluster;
         this.link = link;
         this.periodMillis = pace.toMillis() / 3;
@@ -69,17 +105,34 @@ public final class SharedHeartbeats {
 
     /** Returns the silence after which a follower is sent a heartbeat of its own. */
     public long dueMillis() {
-        return dueMillis;
+        return relaxed ? 2 * dueMillis : dueMillis;
+    }
+
+    /** Returns the least time between two heartbeats of a follower's own sender. Repeating them would add to the load that delays the answers. */
+    public long spacingMillis() {
+        return isBusy() ? Math.min(COVER_MILLIS / 3, busyFollowers * SPACING_MILLIS_PER_FOLLOWER) : 0;
+    }
+
+    /** Returns whether this node leads so many followers that their senders must not poll. */
+    public boolean isCrowded() {
+        return followers.size() > FEW_FOLLOWERS;
+    }
+
+    private boolean isBusy() {
+        return isCrowded() && busyFollowers > FEW_BUSY_FOLLOWERS;
     }
 
     /** Between two calls of {@link #look}. */
     public long periodMillis() {
-        return periodMillis;
+        return relaxed ? 2 * periodMillis : periodMillis;
     }
 
     /** From now on it is spoken for while it is quiet. */
     public void add(Follower follower) {
         followers.add(follower);
+        if (!patientNodes.contains(follower.address())) {
+            relaxed = false;
+        }
     }
 
     public void remove(Follower follower) {
@@ -89,23 +142,45 @@ public final class SharedHeartbeats {
     /** Says what is to be said now; waits for nothing. */
     public void look() {
         Map<String, List<Follower>> quiet = new HashMap<>();
+        Set<String> nodes = new HashSet<>();
+        boolean busy = isBusy();
+        int idle = 0;
         for (Follower follower : followers) {
             try {
+                nodes.add(follower.address());
                 if (follower.silenceMillis() < periodMillis / 2) {
                     continue;
                 }
-                if (follower.isQuiet()) {
+                boolean covered = follower.isQuiet();
+                if (covered) {
+                    idle++;
+                } else if (!busy) {
+                    follower.wake();
+                } else if (follower.silenceMillis() >= dueMillis()) {
+                    follower.signal();
+                    covered = follower.workedWithin(COVER_MILLIS);
+                }
+                if (covered) {
                     quiet.computeIfAbsent(follower.address(), there -> new ArrayList<>())
                             .add(follower);
-                } else {
-                    follower.wake();
                 }
             } catch (RuntimeException e) { // a group that is being closed: the others go on
                 log.debug("{} of {} cannot be spoken for", follower.led(), follower.address(), e);
             }
         }
+        busyFollowers = followers.size() - idle;
+        patientNodes.retainAll(nodes);
+        relaxed = patient && patientNodes.containsAll(nodes);
         sent.values().removeIf(CompletableFuture::isDone);
         quiet.forEach((address, there) -> sent.computeIfAbsent(address, free -> send(address, there)));
+    }
+
+    private static void refuse(Follower follower) {
+        try {
+            follower.refused();
+        } catch (RuntimeException e) {
+            log.debug("the group {} is being closed", follower.led(), e);
+        }
     }
 
     private CompletableFuture<?> send(String address, List<Follower> quiet) {
@@ -113,10 +188,22 @@ public final class SharedHeartbeats {
         return link.send(address, HeartbeatMessage.encode(new Heartbeat(cluster, led)))
                 .thenAccept(answer -> {
                     BitSet taken = HeartbeatMessage.decodeAnswer(answer);
-                    taken.stream().filter(i -> i < quiet.size()).forEach(i -> quiet.get(i)
-                            .answered());
+                    if (taken.get(quiet.size())) {
+                        patientNodes.add(address);
+                    } else {
+                        patientNodes.remove(address);
+                    }
+                    for (int i = 0; i < quiet.size(); i++) {
+                        if (taken.get(i)) {
+                            quiet.get(i).answered();
+                        } else {
+                            refuse(quiet.get(i));
+                        }
+                    }
                 })
                 .exceptionally(failure -> {
+                    patientNodes.remove(address);
+                    quiet.forEach(SharedHeartbeats::refuse);
                     log.debug("{} took no heartbeat; its followers are sent one each", address, failure);
                     return null;
                 });

@@ -6,6 +6,7 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -26,6 +27,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.TimeDuration;
 import org.apache.ratis.util.Timestamp;
 
 /**
@@ -69,6 +71,8 @@ public final class PromptAppenders implements RpcType {
         /** A request of this size is not made cheaper by more entries; and who is far behind gets no others, so is never held back. */
         private static final int LARGE_BYTES = 256 << 10;
 
+        private static final TimeDuration CROWDED_POLL = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
+
         /** The most that one may have. */
         private final long requestBytes;
 
@@ -82,10 +86,14 @@ public final class PromptAppenders implements RpcType {
         private final Led led;
         private final Peer recorded;
         private final AddressBook addresses;
+        private final HeartbeatSpacing spacing;
         /** Ratis has one time for all answers: this is it where the last one was to a shared heartbeat. */
         private volatile Timestamp shared;
         /** The last answer that was not. */
         private volatile Timestamp own;
+        /** When the follower was last seen to be quiet. */
+        private volatile long quietNanos = System.nanoTime();
+
         /** Nothing is held back beyond it, and the sender does not sleep past it. */
         private volatile long heldUntilNanos = System.nanoTime();
         /** The sender's thread will wake by itself when the hold ends. */
@@ -116,6 +124,10 @@ public final class PromptAppenders implements RpcType {
                     division.getInfo().getCurrentTerm());
             this.recorded = RaftView.toPeer(follower.getPeer());
             this.addresses = shard.node().addresses();
+            boolean metadata = shard.state().descriptor().shard().equals(ShardId.METADATA);
+            this.spacing = new HeartbeatSpacing(
+                    metadata ? () -> 0 : heartbeats::spacingMillis,
+                    () -> shard.node().nodes().isGone(address()));
             this.own = follower.getLastRpcResponseTime();
             this.shared = own;
         }
@@ -280,7 +292,17 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public long getHeartbeatWaitTimeMs() {
-            return owesCommit() ? 0 : Math.min(super.getHeartbeatWaitTimeMs(), pacedHeartbeatWaitMillis());
+            if (owesCommit()) {
+                return 0;
+            }
+            long ratis = super.getHeartbeatWaitTimeMs(); // It is zero if a heartbeat was asked for.
+            long wait = Math.min(ratis, pacedHeartbeatWaitMillis());
+            long least = ratis == 0 ? 0 : spacing.millis();
+            return least == 0
+                    ? wait
+                    : Math.max(
+                            wait,
+                            least - getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
         }
 
         /** Ratis' rule, with the node's pace in place of the election timeout. */
@@ -301,9 +323,7 @@ public final class PromptAppenders implements RpcType {
                 throws RaftLogIOException {
             finishTransfer(); // Ratis sends a heartbeat right after each transfer
             synchronized (stream) {
-                stream.expire(System.nanoTime());
-                stream.openIfWanted();
-                repeatWhatIsNotAcknowledged();
+                findLostEntries();
                 if (!heartbeat && !sendsOnlyHeartbeats() && getHeartbeatWaitTimeMs() > 0) {
                     sendEntries();
                     return null;
@@ -315,6 +335,14 @@ public final class PromptAppenders implements RpcType {
                     notices.tell(committed, true, System.nanoTime());
                 }
                 return request;
+            }
+        }
+
+        private void findLostEntries() {
+            synchronized (stream) {
+                stream.expire(System.nanoTime());
+                stream.openIfWanted();
+                repeatWhatIsNotAcknowledged();
             }
         }
 
@@ -368,6 +396,12 @@ public final class PromptAppenders implements RpcType {
             }
         }
 
+        /** Ratis polls at this interval until its stream is ready, and otherwise every millisecond, which starves the thread that readies it. */
+        @Override
+        protected TimeDuration getWaitTimeMin() {
+            return heartbeats.isCrowded() ? CROWDED_POLL : super.getWaitTimeMin();
+        }
+
         @Override
         public AwaitForSignal getEventAwaitForSignal() {
             return signal;
@@ -383,9 +417,17 @@ public final class PromptAppenders implements RpcType {
                 long held = TimeUnit.NANOSECONDS.toMillis(heldNanos) + 1;
                 return holdsEntries() ? held : Math.min(wait, held);
             }
+            if (spacing.holdsRetries()) {
+                return Math.max(wait, spacing.millis());
+            }
             if (sendsOnlyHeartbeats()) {
                 return getHeartbeatWaitTimeMs(); // looks for the checkpoint with each
             }
+            if (wait > 0 && spacing.millis() > 0 && !isQuiet()) { // Lost entries must not wait for the next heartbeat.
+                findLostEntries();
+                return Math.min(super.getWaitTimeMs(), heartbeats.dueMillis());
+            }
+
             return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS) : wait;
         }
 
@@ -415,7 +457,20 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public boolean isQuiet() {
-            return isRunning() && lacksNothing() && ownSilenceMillis() < OWN_MILLIS;
+            boolean quiet = isRunning() && lacksNothing() && ownSilenceMillis() < OWN_MILLIS;
+            if (quiet) {
+                quietNanos = System.nanoTime();
+            }
+            return quiet;
+        }
+
+        @Override
+        public boolean workedWithin(long millis) {
+            long sinceQuiet = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - quietNanos);
+            return isRunning()
+                    && getServer().getInfo().getCurrentTerm() == led.term()
+                    && !getLeaderState().isFollowerBootstrapping(getFollower())
+                    && Math.min(sinceQuiet, ownSilenceMillis()) < millis;
         }
 
         private boolean lacksNothing() {
@@ -430,10 +485,25 @@ public final class PromptAppenders implements RpcType {
         }
 
         @Override
+        public void refused() {
+            spacing.setCovered(false);
+            signal();
+        }
+
+        @Override
         public void answered() {
+            spacing.setCovered(true);
             own = ownAnswer();
             getFollower().updateLastRpcResponseTime();
             shared = getFollower().getLastRpcResponseTime();
+        }
+
+        @Override
+        public void signal() {
+            matchAFullyCommittedLog();
+            if (shouldSendAppendEntries() && !spacing.holdsRetries()) {
+                signal.signal();
+            }
         }
 
         @Override

@@ -83,7 +83,7 @@ class HeartbeatReceiverTest {
 
     private boolean takes(RaftNode node, ClusterId cluster, UUID id, long term) {
         byte[] heartbeat = HeartbeatMessage.encode(new Heartbeat(cluster, List.of(new Led(id, term))));
-        byte[] answer = new HeartbeatReceiver(CLUSTER, node::server, group -> {}).take(heartbeat);
+        byte[] answer = new HeartbeatReceiver(CLUSTER, node::server, group -> true, group -> {}, false).take(heartbeat);
         return HeartbeatMessage.decodeAnswer(answer).get(0);
     }
 

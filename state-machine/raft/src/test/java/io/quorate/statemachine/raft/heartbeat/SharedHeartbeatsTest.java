@@ -42,7 +42,9 @@ class SharedHeartbeatsTest {
         private long silence = PERIOD;
         private boolean quiet = true;
         private boolean closed;
+        private long stuckMillis;
         private int answers;
+        private int refusals;
         private int wakes;
 
         Follower(String address, long group) {
@@ -74,8 +76,23 @@ class SharedHeartbeatsTest {
         }
 
         @Override
+        public boolean workedWithin(long millis) {
+            return stuckMillis < millis;
+        }
+
+        @Override
+        public void refused() {
+            refusals++;
+        }
+
+        @Override
         public void answered() {
             answers++;
+        }
+
+        @Override
+        public void signal() {
+            wakes++;
         }
 
         @Override
@@ -137,6 +154,10 @@ class SharedHeartbeatsTest {
         message.answer(message.groups().indexOf(other.led()), 63);
         assertThat(one.answers).isZero();
         assertThat(other.answers).isOne();
+        assertThat(List.of(one.refusals, other.refusals)).containsExactly(1, 0);
+        heartbeats.look();
+        sent.get(1).answer().completeExceptionally(new IllegalStateException("no answer"));
+        assertThat(List.of(one.refusals, other.refusals)).containsExactly(2, 1);
     }
 
     @Test
@@ -151,6 +172,73 @@ class SharedHeartbeatsTest {
         sent.get(1).answer().complete(new byte[] {9});
         heartbeats.look();
         assertThat(sent).as("an answer that is none").hasSize(3);
+    }
+
+    @Test
+    void thePeriodDoublesOnlyWhileEveryNodeAllowsIt() {
+        SharedHeartbeats patient =
+                new SharedHeartbeats(new ClusterId(new UUID(1, 1)), Duration.ofMillis(3 * PERIOD), true, this::send);
+        patient.add(new Follower("new", 1));
+        patient.look();
+        assertThat(patient.periodMillis()).isEqualTo(PERIOD);
+        sent.get(0).answer(0, 1);
+        patient.look();
+        assertThat(patient.periodMillis()).isEqualTo(2 * PERIOD);
+        assertThat(patient.dueMillis()).isEqualTo(3 * PERIOD);
+
+        Follower old = new Follower("old", 1);
+        patient.add(old);
+        assertThat(patient.periodMillis()).isEqualTo(PERIOD);
+        patient.look();
+        sent.get(2).answer(0);
+        patient.look();
+        assertThat(patient.periodMillis()).isEqualTo(PERIOD);
+
+        patient.remove(old);
+        sent.get(1).answer().completeExceptionally(new IllegalStateException("it restarts, perhaps as an older build"));
+        patient.look();
+        assertThat(patient.periodMillis()).isEqualTo(PERIOD);
+    }
+
+    @Test
+    void aNodeWithItsOwnTimeoutsKeepsItsPeriod() {
+        follower("a", 1);
+        heartbeats.look();
+        sent.get(0).answer(0, 1);
+        heartbeats.look();
+        assertThat(heartbeats.periodMillis()).isEqualTo(PERIOD);
+    }
+
+    private Follower overdue(long group) {
+        Follower follower = follower("a", group);
+        follower.quiet = false;
+        follower.silence = heartbeats.dueMillis();
+        follower.stuckMillis = follower.silence;
+        return follower;
+    }
+
+    @Test
+    void aFewOverdueFollowersAreLeftToTimeOut() {
+        for (long group = 1; group <= 32; group++) {
+            overdue(group);
+        }
+        heartbeats.look();
+        heartbeats.look();
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void manyOverdueFollowersAreCoveredUntilTheirSendersSeemStuck() {
+        for (long group = 1; group <= 99; group++) {
+            overdue(group);
+        }
+        Follower stuck = overdue(100);
+        stuck.stuckMillis = 30_000;
+        heartbeats.look();
+        heartbeats.look();
+        assertThat(sent.get(0).groups()).hasSize(99).doesNotContain(stuck.led());
+        assertThat(stuck.wakes).isEqualTo(2);
+        assertThat(heartbeats.spacingMillis()).isEqualTo(5_000);
     }
 
     @Test

@@ -1,0 +1,94 @@
+package io.quorate.statemachine.raft.election;
+
+import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Keeps the groups of a node from all electing at once. Each election starts several threads, and hundreds of them delay the votes and
+ * heartbeats that would end them. It has no effect on a node with few groups. Thread-safe.
+ */
+public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
+    private static final int FEW_GROUPS = 16;
+    private static final long SPREAD_MILLIS_PER_GROUP = 40;
+    private static final long MAX_SPREAD_MILLIS = 10_000;
+
+    private final ElectionTurns successions = new ElectionTurns(FEW_GROUPS, Duration.ofSeconds(2));
+
+    /** Most of such a turn is the election timeout, so there are more of them. */
+    private final ElectionTurns leaderless = new ElectionTurns(2 * FEW_GROUPS, Duration.ofSeconds(10));
+
+    private volatile long groups;
+
+    /** Returns a crowd for one group alone, which needs no calls of {@link #advance}. */
+    public static ElectionCrowd none() {
+        return new ElectionCrowd();
+    }
+
+    public void setGroups(long count) {
+        groups = count;
+    }
+
+    @Override
+    public boolean isCrowded() {
+        return groups > FEW_GROUPS;
+    }
+
+    /**
+     * Returns what is added to Ratis' own timeouts. After one stall they would expire in all groups together. The node replaces a silent
+     * leader itself, on time but in turns.
+     */
+    @Override
+    public long spreadMillis() {
+        return Math.min(MAX_SPREAD_MILLIS, Math.max(0, groups - FEW_GROUPS) * SPREAD_MILLIS_PER_GROUP);
+    }
+
+    /** Begins to replace a lost leader, now or when it is this group's turn. */
+    public void succeed(ElectionTurns.Attempt attempt) {
+        if (isCrowded()) {
+            successions.add(attempt, System.nanoTime());
+        } else {
+            attempt.begin();
+        }
+    }
+
+    /** Holds the thread that times a follower without a leader until it is that group's turn. An interrupt ends the wait, and is kept. */
+    @Override
+    public void awaitTurn(BooleanSupplier lacksLeader) {
+        if (!isCrowded() || !lacksLeader.getAsBoolean()) {
+            return;
+        }
+        CountDownLatch released = new CountDownLatch(1);
+        AtomicBoolean abandoned = new AtomicBoolean();
+        ElectionTurns.Attempt attempt = new ElectionTurns.Attempt() {
+            @Override
+            public boolean isNeeded() {
+                boolean needed = !abandoned.get() && lacksLeader.getAsBoolean();
+                if (!needed) {
+                    released.countDown();
+                }
+                return needed;
+            }
+
+            @Override
+            public void begin() {
+                released.countDown();
+            }
+        };
+        leaderless.add(attempt, System.nanoTime());
+        try {
+            released.await();
+        } catch (InterruptedException e) {
+            abandoned.set(true);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Passes the turns on. Returns true while a group waits for one. */
+    public boolean advance(long nowNanos) {
+        boolean waits = successions.advance(nowNanos);
+        return leaderless.advance(nowNanos) || waits;
+    }
+}

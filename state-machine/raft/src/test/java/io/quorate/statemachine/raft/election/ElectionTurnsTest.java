@@ -1,0 +1,60 @@
+package io.quorate.statemachine.raft.election;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+class ElectionTurnsTest {
+    private static final int AT_ONCE = 16;
+    private static final long TURN_NANOS = 1_000;
+
+    private final ElectionTurns turns = new ElectionTurns(AT_ONCE, Duration.ofNanos(TURN_NANOS));
+    private final List<Integer> begun = new ArrayList<>();
+    private final Set<Integer> led = new HashSet<>();
+
+    private void loseLeaders(int groups) {
+        for (int i = 0; i < groups; i++) {
+            int group = i;
+            ElectionTurns.Attempt attempt = new ElectionTurns.Attempt() {
+                @Override
+                public boolean isNeeded() {
+                    return !led.contains(group);
+                }
+
+                @Override
+                public void begin() {
+                    begun.add(group);
+                }
+            };
+            turns.add(attempt, 0);
+        }
+    }
+
+    @Test
+    void aFewGroupsDoNotWait() {
+        loseLeaders(AT_ONCE);
+        assertThat(begun).hasSize(AT_ONCE);
+        assertThat(turns.advance(1)).isFalse();
+    }
+
+    @Test
+    void aNewLeaderFreesATurnAndAGroupThatHearsItsLeaderAgainTakesNone() {
+        loseLeaders(AT_ONCE + 3);
+        led.addAll(List.of(0, AT_ONCE));
+        assertThat(turns.advance(1)).isTrue();
+        assertThat(begun).hasSize(AT_ONCE + 1).endsWith(AT_ONCE + 1);
+    }
+
+    @Test
+    void groupsWithoutAMajorityDoNotBlockTheOthers() {
+        loseLeaders(2 * AT_ONCE);
+        assertThat(turns.advance(TURN_NANOS - 1)).isTrue();
+        assertThat(turns.advance(TURN_NANOS)).isFalse();
+        assertThat(begun).hasSize(2 * AT_ONCE);
+    }
+}
