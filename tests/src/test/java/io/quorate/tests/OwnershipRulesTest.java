@@ -34,6 +34,7 @@ class OwnershipRulesTest {
             "ThreadOwner",
             "DaemonThreads",
             "OwnStateStore",
+            "SharedServerPool",
             "ClientThreads",
             "FrameThreads",
             "NodeHttpServer",
