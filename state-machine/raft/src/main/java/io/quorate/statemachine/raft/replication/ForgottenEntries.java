@@ -28,7 +28,8 @@ final class ForgottenEntries {
             sinceNanos = System.nanoTime();
         } else if (replies >= REPLIES && System.nanoTime() - sinceNanos >= NANOS) {
             log.warn(
-                    "{} has lost the entries from {} to {}, which it had acknowledged; sending them again",
+                    "{} asks for the entries from {} to {}, which it had acknowledged. It has lost them, or its replies are"
+                            + " very late; sending them again",
                     follower.getName(),
                     wanted,
                     match);
