@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.identity.DataDirectoryException;
+import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -12,8 +13,6 @@ import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,10 +25,7 @@ class DataDirectoryTest {
     private final StateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.lan());
 
     private QuorateNode start(String name, Path data) throws IOException {
-        int port;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            port = socket.getLocalPort();
-        }
+        int port = LoopbackPorts.pick(1).get(0);
         return new QuorateNode(NodeConfig.lan(new NodeId(name), "127.0.0.1:" + port, data, stores));
     }
 

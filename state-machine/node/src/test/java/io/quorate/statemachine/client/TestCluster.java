@@ -1,12 +1,9 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +16,7 @@ final class TestCluster implements AutoCloseable {
     final List<TestShard> shards = new ArrayList<>();
 
     TestCluster(int size, StreamLimits limits) {
-        for (int port : freePorts(size)) {
+        for (int port : LoopbackPorts.pick(size)) {
             nodes.add(new TestNode("n" + (nodes.size() + 1), port, limits));
         }
         List<Peer> peers = nodes.stream().map(TestNode::peer).toList();
@@ -33,23 +30,6 @@ final class TestCluster implements AutoCloseable {
 
     static TestCluster of(int size) {
         return new TestCluster(size, StreamLimits.DEFAULT);
-    }
-
-    private static List<Integer> freePorts(int count) {
-        List<ServerSocket> sockets = new ArrayList<>();
-        try {
-            for (int i = 0; i < count; i++) {
-                sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-            }
-            List<Integer> ports =
-                    sockets.stream().map(ServerSocket::getLocalPort).toList();
-            for (ServerSocket socket : sockets) {
-                socket.close();
-            }
-            return ports;
-        } catch (IOException e) {
-            throw new UncheckedIOException("no free port on loopback", e);
-        }
     }
 
     void lead(int node) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
@@ -37,10 +38,8 @@ class QuorateNodeTest {
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch mayOpen = new CountDownLatch(1);
 
-    static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return socket.getLocalPort();
-        }
+    static int freePort() {
+        return LoopbackPorts.pick(1).get(0);
     }
 
     /** Goes on whether or not it is interrupted, as what opens a directory may. */

@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeConfig;
 import io.quorate.statemachine.node.QuorateNode;
@@ -31,8 +32,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -59,10 +58,7 @@ class NodeRegistryTest {
 
     @BeforeEach
     void foundACluster() throws IOException {
-        String address;
-        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + socket.getLocalPort();
-        }
+        String address = "127.0.0.1:" + LoopbackPorts.pick(1).get(0);
         node = new QuorateNode(new NodeConfig(
                 new NodeId("n1"),
                 address,

@@ -1,8 +1,7 @@
 package io.quorate.statemachine.raft.node;
 
+import io.quorate.statemachine.net.LoopbackPorts;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,22 +42,13 @@ public final class RaftNode implements AutoCloseable {
     }
 
     /** A group of n1..nN on free ports. */
-    public static RaftGroup groupOf(int nodes) throws IOException {
-        List<ServerSocket> held = new ArrayList<>();
+    public static RaftGroup groupOf(int nodes) {
         List<RaftPeer> peers = new ArrayList<>();
-        try {
-            for (int i = 1; i <= nodes; i++) {
-                ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                held.add(socket);
-                peers.add(RaftPeer.newBuilder()
-                        .setId("n" + i)
-                        .setAddress("127.0.0.1:" + socket.getLocalPort())
-                        .build());
-            }
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
+        for (int port : LoopbackPorts.pick(nodes)) {
+            peers.add(RaftPeer.newBuilder()
+                    .setId("n" + (peers.size() + 1))
+                    .setAddress("127.0.0.1:" + port)
+                    .build());
         }
         return RaftGroup.valueOf(RaftGroupId.valueOf(GROUP), peers);
     }
