@@ -70,8 +70,13 @@ public final class RandomPaxosRun implements Consumer<Simulator> {
                     simulator.oneOf(0, 10));
         };
         PaxosSettings common = draw.get();
+        // Members take the number of data shares from the shard's descriptor, so they never differ in it.
+        Supplier<PaxosSettings> own = () -> {
+            PaxosSettings drawn = draw.get();
+            return drawn.withCoding(common.dataShares(), drawn.codingThresholdBytes());
+        };
         return new PaxosCluster.Layout(
-                voters, spares, simulator.chance(0.1), simulator.oneOf(0, 2, 10), mixed ? draw : () -> common);
+                voters, spares, simulator.chance(0.1), simulator.oneOf(0, 2, 10), mixed ? own : () -> common);
     }
 
     private static void startClients(PaxosCluster cluster, Swarm<Activity> activities) {
