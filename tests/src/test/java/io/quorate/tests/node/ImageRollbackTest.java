@@ -19,6 +19,7 @@ import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -150,6 +151,21 @@ class ImageRollbackTest {
             await().atMost(Nodes.PATIENCE)
                     .until(() -> nodes.status(2, shard).health().isEmpty());
         }
+    }
+
+    /** No write makes the leader notice the loss, and the wait ends before a quiet follower's next heartbeat of its own is due. */
+    @Test
+    void anIdleLeaderKeepsAskingAVoterThatReturnsWithLess() throws IOException {
+        ShardId raft = shards.get(0);
+        nodes.start(3);
+        put("more");
+        nodes.awaitEqual(raft);
+        rollBack();
+        nodes.start(2);
+
+        await().atMost(Duration.ofSeconds(25))
+                .until(() -> nodes.status(2, raft).appliedIndex()
+                        == nodes.status(1, raft).appliedIndex());
     }
 
     /** An observer cannot win the election itself, so only its report keeps the voters from forking the log. */

@@ -91,6 +91,8 @@ public final class PromptAppenders implements RpcType {
         private volatile Timestamp shared;
         /** The last answer that was not. */
         private volatile Timestamp own;
+        /** The last answer that refused a request, or null. The follower is not quiet before it has given another answer. */
+        private volatile Timestamp refusal;
         /** When the follower was last seen to be quiet. */
         private volatile long quietNanos = System.nanoTime();
 
@@ -268,6 +270,7 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         protected long getNextIndexForInconsistency(long requestFirstIndex, long replyNextIndex) {
+            refusal = ownAnswer();
             stream.refused();
             forgotten.refused(getFollower(), replyNextIndex);
             return super.getNextIndexForInconsistency(requestFirstIndex, replyNextIndex);
@@ -479,6 +482,7 @@ public final class PromptAppenders implements RpcType {
             return getServer().getInfo().getCurrentTerm() == led.term()
                     && !shouldSendAppendEntries()
                     && !hasPendingDataRequests()
+                    && ownAnswer() != refusal
                     && follower.getMatchIndex() == next - 1
                     && follower.getCommitIndex() == next - 1
                     && !getLeaderState().isFollowerBootstrapping(follower);
