@@ -344,12 +344,15 @@ final class ClusterActions {
                 .forEach(site.givenUp::add);
         lost.forEach(machine -> Destruction.loseChunks(world, machine));
         List<Reply> replies = new ArrayList<>();
+        // An operator repeats the command with the same addresses. Half-built metadata lists no nodes to take them
+        // from.
+        String command = "recover --lost %s --yes --server " + site.seeds();
         if (world.killer.awaits("recover")) {
-            replies.add(world.run(site, "recover --lost %s --yes", lost)); // With --json it reports no progress.
+            replies.add(world.run(site, command, lost)); // With --json it reports no progress.
             world.settle();
         }
         boolean done = Waiting.until(Waiting.GRACE, () -> {
-            Reply reply = world.run(site, "recover --lost %s --yes --json", lost);
+            Reply reply = world.run(site, command + " --json", lost);
             replies.add(0, reply);
             site.noteLostShards(reply);
             return reply.ok()

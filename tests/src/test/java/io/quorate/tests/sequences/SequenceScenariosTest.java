@@ -212,6 +212,18 @@ class SequenceScenariosTest {
                 "init 3 3; create s raft a1,a2,a3; enable-failover; wipe a4; await-failover; move-node a4");
     }
 
+    @Test
+    void anIdleShardRefillsAFollowerThatReturnsFromADiskImage() {
+        check("idle-rollback", "init 3 3; image a2; create u gossip a3; rollback a2; follow-status");
+    }
+
+    @Test
+    void aKilledRecoveryIsFinishedOnANodeThatIsNoSeed() {
+        check(
+                "killed-recovery",
+                "init 4 3; create u gossip a1,a2,a3; replace a4 a5; remove-node a5; kill-commands 3; damage-all u; rebalance a6");
+    }
+
     private static void check(String name, String text) {
         List<OperatorStep> steps = OperatorStep.parseAll(text);
 
