@@ -45,6 +45,9 @@ public final class GossipReplica {
     private VersionVector checkpoint = VersionVector.EMPTY;
     private VersionVector stable = VersionVector.EMPTY;
     private VersionVector settled = VersionVector.EMPTY;
+    /** The value of {@link #settled} when the current round of statuses began. */
+    private VersionVector candidate = VersionVector.EMPTY;
+
     private boolean ticked;
     private long nowMillis;
     private long exchangedMillis;
@@ -350,10 +353,8 @@ public final class GossipReplica {
             frontier = frontier.meet(peer.settled(log.applied(), replicas.version()));
         }
         settled = frontier;
-        boolean isFinal = !own.awaitsRemoved() && peers.values().stream().noneMatch(PeerView::awaitsRemoved);
-        if (isFinal && !stable.covers(frontier)) {
-            stable = stable.join(frontier);
-            actions.add(new Action.Stable(stable));
+        if (own.isConfirmedInRound() && peers.values().stream().allMatch(PeerView::isConfirmedInRound)) {
+            endRound();
         }
         // The log does not wait for the frontier, which stands still while a full disk keeps the peers' writes out.
         VersionVector collectable = checkpoint.meet(log.durable());
@@ -364,6 +365,22 @@ public final class GossipReplica {
             floor = floor.join(collectable);
             log.mark(marker());
         }
+    }
+
+    /**
+     * Declares stable what two successive rounds of statuses agree on. One round is not enough: a replica whose disk went back no longer
+     * reports the writes that it has lost, and a peer may have received them after its own status. The peer's next status names them.
+     */
+    private void endRound() {
+        VersionVector agreed = candidate.meet(settled);
+        boolean isFinal = !own.awaitsRemoved() && peers.values().stream().noneMatch(PeerView::awaitsRemoved);
+        if (isFinal && !stable.covers(agreed)) {
+            stable = stable.join(agreed);
+            actions.add(new Action.Stable(stable));
+        }
+        candidate = settled;
+        own.beginRound();
+        peers.values().forEach(PeerView::beginRound);
     }
 
     /** Returns what the events since the last call ask for. */

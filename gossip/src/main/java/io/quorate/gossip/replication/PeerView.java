@@ -41,6 +41,7 @@ final class PeerView {
     private Optional<Message.Status> awaited = Optional.empty();
 
     private Optional<Message.Status> confirmed = Optional.empty();
+    private boolean confirmedInRound;
 
     PeerView(Origin origin, long nowMillis) {
         this.origin = origin;
@@ -112,17 +113,31 @@ final class PeerView {
     VersionVector settled(VersionVector appliedHere, long currentVersion) {
         if (latest.isPresent() && appliedHere.covers(latest.get().accepted())) {
             confirmed = latest;
+            confirmedInRound = true;
             awaited = Optional.empty();
         } else if (awaited.isEmpty() || awaited.get().version() != currentVersion) {
             awaited = latest;
         } else if (appliedHere.covers(awaited.get().accepted())) {
             confirmed = awaited;
+            confirmedInRound = true;
             awaited = latest;
         }
         return confirmed
                 .filter(status -> status.version() == currentVersion)
                 .map(Message.Status::applied)
                 .orElse(VersionVector.EMPTY);
+    }
+
+    /** Discards the statuses that {@link #settled} has not counted, so that the next one that it counts arrives after this call. */
+    void beginRound() {
+        latest = Optional.empty();
+        awaited = Optional.empty();
+        confirmedInRound = false;
+    }
+
+    /** Returns whether {@link #settled} has counted a status that arrived after {@link #beginRound}. */
+    boolean isConfirmedInRound() {
+        return confirmedInRound;
     }
 
     /** Returns whether the peer could still take writes of a removed replica after the status that {@link #settled} counted. */

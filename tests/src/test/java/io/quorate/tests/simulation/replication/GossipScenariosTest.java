@@ -199,6 +199,30 @@ class GossipScenariosTest {
     }
 
     @Test
+    void aDeletedValueDoesNotReturnWithAWriteThatItsWriterHasForgotten() {
+        GossipNode.Image image = c.image();
+        cluster.network.isolate(c.host);
+        write(c, new MergeCommand.Put(KEY, X));
+        write(a, new MergeCommand.Delete(KEY));
+
+        // The put reaches b only after the last status that a gets from b.
+        cluster.network.mendAll();
+        cluster.network.isolate(a.host);
+        simulator.runFor(2_000);
+        assertThat(b.onDisk().get(c.origin)).isOne();
+
+        c.restore(image);
+        cluster.network.mendAll();
+        cluster.network.isolate(b.host);
+        simulator.runFor(5_000);
+        assertThat(c.state.applied).isEqualTo(VersionVector.of(new Dot(a.origin, 1)));
+
+        cluster.healAndCheck();
+        assertThat(cluster.members()).allMatch(node -> node.state.get(KEY).isEmpty());
+        assertThat(simulator.countOf(GossipMilestone.TOMBSTONE_COLLECTED)).isPositive();
+    }
+
+    @Test
     void aReplicaWhoseImageKnowsNoneOfTheMembersLearnsOfThem() {
         GossipNode.Image image = a.image();
         GossipNode added = cluster.add();
