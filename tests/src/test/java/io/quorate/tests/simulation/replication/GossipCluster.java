@@ -158,7 +158,7 @@ final class GossipCluster {
         for (Origin replica : counted.replicas()) {
             GossipNode node = nodes.get(replica);
             RuleViolation.check(
-                    !node.hasJoined() || node.everOnDisk().covers(frontier),
+                    !node.hasJoined() || node.everOnDisk().join(node.withheld).covers(frontier),
                     GossipRule.STABLE_IS_EVERYWHERE,
                     () -> frontier + " is stable, but " + replica + " has " + node.onDisk());
         }

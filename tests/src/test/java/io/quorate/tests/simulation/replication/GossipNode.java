@@ -46,6 +46,8 @@ final class GossipNode {
     int maxLagMillis = 2;
     /** The writes that the disk had before it went back to an image. */
     VersionVector forgotten = VersionVector.EMPTY;
+    /** The writes that a member had forgotten, and still lacked, when it told this node what to catch up with before joining. */
+    VersionVector withheld = VersionVector.EMPTY;
     /** The node does not start earlier, because restoring an image takes longer than any message. */
     long restoredMillis;
 
@@ -321,6 +323,7 @@ final class GossipNode {
         }
         GossipNode to = cluster.nodes.get(send.to());
         long sent = clock();
+        VersionVector lost = forgotten.join(withheld);
         cluster.network.send(
                 host,
                 to.host,
@@ -329,8 +332,18 @@ final class GossipNode {
                     if (to.core.replicas().contains(origin)) {
                         to.state.rules.observeClock(origin, sent);
                     }
+                    send.messages().forEach(message -> to.noteWithheld(message, lost));
                     to.core.receive(origin, send.messages());
                 }));
+    }
+
+    private void noteWithheld(Message message, VersionVector lostBySender) {
+        if (core.refusal().equals(Optional.of(WriteRefusal.JOINING))
+                && message instanceof Message.Status status
+                && status.joined()
+                && !status.durable().covers(lostBySender)) {
+            withheld = withheld.join(lostBySender);
+        }
     }
 
     private LogRange read(Action.ReadRange request) {

@@ -8,7 +8,7 @@ enum GossipRule {
     ONCE_IN_CAUSAL_ORDER,
     /** An acknowledged write is on the disks of as many configured replicas as its concern demands. */
     CONCERN_IS_MET,
-    /** Every configured replica that takes writes has the stable frontier. */
+    /** Every configured replica that takes writes has the stable frontier, unless it or the member that it joined through has lost it. */
     STABLE_IS_EVERYWHERE,
     /** A state takes no batch that is concurrent with its stable frontier. */
     STABLE_IS_FINAL,

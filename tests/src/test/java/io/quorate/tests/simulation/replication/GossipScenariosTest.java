@@ -223,6 +223,23 @@ class GossipScenariosTest {
     }
 
     @Test
+    void aReplicaThatJoinsThroughOneThatLostItsFilesConvergesWithBothSetsOfWrites() {
+        write(a, new MergeCommand.Put(X, X));
+        c.restore(c.emptyImage());
+        GossipNode added = cluster.add();
+        for (GossipNode informed : List.of(a, b)) {
+            cluster.network.cut(informed.host, c.host);
+            cluster.network.cut(informed.host, added.host);
+        }
+        simulator.runFor(2_000);
+        write(added, new MergeCommand.Put(Y, Y));
+        assertThat(added.state.get(X)).isEmpty();
+
+        cluster.healAndCheck();
+        assertThat(added.state.liveRows()).containsOnlyKeys(X, Y);
+    }
+
+    @Test
     void aReplicaWhoseImageKnowsNoneOfTheMembersLearnsOfThem() {
         GossipNode.Image image = a.image();
         GossipNode added = cluster.add();
