@@ -3,6 +3,7 @@ package io.quorate.gossip.conflict;
 import io.quorate.gossip.conflict.WriteRefusedException.Reason;
 import io.quorate.wal.merge.KeyState;
 import io.quorate.wal.merge.Origin;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,10 @@ final class HybridClock {
 
     void observePeer(Origin peer, long theirMillis) {
         readings.put(peer, new Reading(peer, monotonicMillis, theirMillis));
+    }
+
+    void retainPeers(Collection<Origin> configured) {
+        readings.keySet().retainAll(configured);
     }
 
     long delayMillis(long stamp, long nowMillis) {

@@ -212,6 +212,11 @@ public final class KeyedState {
         clock.observePeer(peer, theirMillis);
     }
 
+    /** Drops the readings of removed replicas. No later reading would replace them, so they would outlast a correction of the clocks. */
+    public void retainClocks(List<Origin> configured) {
+        clock.retainPeers(configured);
+    }
+
     /** Tells the time of a monotonic clock, by which the peers' readings age. */
     public void tick(long monotonicMillis) {
         clock.tick(monotonicMillis);

@@ -372,6 +372,7 @@ final class ReplicaLoop {
                 fetch(request);
             } else if (action instanceof Action.Reconfigured change) {
                 durableVersion = change.replicas().version();
+                keys.state().retainClocks(core.replicas().replicas());
                 log.info("[{}] replicas={} version={}", name, change.replicas().replicas(), durableVersion);
             } else if (action instanceof Action.Halt halt) {
                 log.error("[{}] {}", name, halt.reason());

@@ -268,6 +268,17 @@ class ReplicaLoopTest {
     }
 
     @Test
+    void theClockOfARemovedReplicaNoLongerCounts() throws IOException {
+        close();
+        open();
+        receive(C, System.currentTimeMillis() - DAY_MILLIS);
+        assertRejected(put(), RejectReason.UNAVAILABLE, "clock is ahead");
+
+        loop.configure(WITHOUT_C).join();
+        Awaitility.await().until(() -> put().join() instanceof Committed);
+    }
+
+    @Test
     void theDiskReserveKeepsOutTheWritesOfClientsAndPeersButNotANewReplicaSet() {
         node.diskFull = Optional.of("little is left");
         pushFromC(0);

@@ -296,6 +296,8 @@ final class GossipNode {
             }
         } else if (action instanceof Action.FetchSnapshot fetch) {
             fetch(fetch);
+        } else if (action instanceof Action.Reconfigured) {
+            state.rules.retainClocks(core.replicas().replicas());
         } else if (action instanceof Action.Halt halt) {
             throw new IllegalStateException(halt.reason());
         }

@@ -228,8 +228,8 @@ class GossipScenariosTest {
         c.restore(c.emptyImage());
         GossipNode added = cluster.add();
         for (GossipNode informed : List.of(a, b)) {
-            cluster.network.cut(informed.host, c.host);
-            cluster.network.cut(informed.host, added.host);
+            cluster.network.cutOneWay(informed.host, c.host);
+            cluster.network.cutOneWay(informed.host, added.host);
         }
         simulator.runFor(2_000);
         write(added, new MergeCommand.Put(Y, Y));
@@ -304,6 +304,20 @@ class GossipScenariosTest {
         a.clockOffsetMillis = c.clockOffsetMillis;
         simulator.runFor(5_000);
         assertThat(a.state.applied.get(c.origin)).isEqualTo(10);
+    }
+
+    @Test
+    void theClockOfARemovedReplicaHoldsUpNoWrite() {
+        c.clockOffsetMillis = 86_400_000;
+        c.crash();
+        c.start();
+        write(c, new MergeCommand.Put(X, X));
+        assertThat(a.state.get(X)).isEmpty();
+
+        cluster.remove(c);
+        simulator.runFor(1_000);
+        cluster.healAndCheck();
+        assertThat(a.state.get(X)).isPresent();
     }
 
     @Test
