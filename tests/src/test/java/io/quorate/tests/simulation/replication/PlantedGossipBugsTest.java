@@ -42,6 +42,7 @@ class PlantedGossipBugsTest {
                 GossipRule.STABLE_IS_FINAL, "PeerView", "&& appliedHere.covers(latest.get().accepted())", ""),
         FRONTIER_IGNORES_THE_FENCE(
                 GossipRule.STABLE_IS_FINAL, "PeerView", "status.version() == currentVersion", "true"),
+        FRONTIER_TRUSTS_ONE_ROUND(GossipRule.STABLE_IS_FINAL, "PeerView", "return confirmedInRound;", "return true;"),
         NEW_REPLICA_WRITES_AT_ONCE(GossipRule.STABLE_IS_FINAL, "GossipReplica", "self.joined() == 0 ||", "true ||"),
         NO_RELAY_THROUGH_A_THIRD_REPLICA(
                 GossipRule.PROGRESS,
@@ -62,6 +63,8 @@ class PlantedGossipBugsTest {
                 GossipRule.EQUAL_STATE, "conflict.LateWrites", "effect.stamp() <= collected.stamp()", "false"),
         WRITE_FROM_THE_FUTURE_WAITS(
                 GossipRule.PROGRESS, "conflict.KeyedState", "&& clock.isBehind(writer, nowMillis)", ""),
+        CLOCK_OF_A_REMOVED_REPLICA_COUNTS(
+                GossipRule.REMOVED_PASSES_ON, "conflict.HybridClock", "readings.keySet().retainAll(configured);", ""),
         STAMP_IGNORES_ITS_KEY(
                 GossipRule.WRITES_KEEP_THEIR_MEANING, "conflict.KeyedState", "record.highestStamp() + 1", "0");
 

@@ -40,7 +40,9 @@ public final class RandomGossipRun implements Consumer<Simulator> {
         IMAGE,
         LOST_FILES,
         CLOCK_FAR_AHEAD,
-        LOST_METADATA
+        LOST_METADATA,
+        FORGOTTEN_WRITE,
+        REMOVE_FOR_ITS_CLOCK
     }
 
     @Override
@@ -129,6 +131,8 @@ public final class RandomGossipRun implements Consumer<Simulator> {
                 case FULL_DISK -> node.disk.setFull(true);
                 case CLOCK -> node.clockOffsetMillis = simulator.between(-1_500, 1_500);
                 case FORGOTTEN_DELETION -> forgetADeletion(node);
+                case FORGOTTEN_WRITE -> forgetAWrite(node);
+                case REMOVE_FOR_ITS_CLOCK -> removeForItsClock(node);
                 case IMAGE -> takeOrRestoreImage(node);
                 case LOST_FILES -> restore(node, node.emptyImage(), command(simulator));
                 case CLOCK_FAR_AHEAD -> writeInTheFuture(node);
@@ -142,7 +146,7 @@ public final class RandomGossipRun implements Consumer<Simulator> {
             return () -> {
                 switch (fault) {
                     case BAD_LINKS -> network.set(VirtualNetwork.Conditions.reliable(3));
-                    case ONE_WAY_CUT, ISOLATE, REMOVE_WHILE_AWAY -> network.mendAll();
+                    case ONE_WAY_CUT, ISOLATE, REMOVE_WHILE_AWAY, FORGOTTEN_WRITE -> network.mendAll();
                     case CRASH -> node.start();
                     case PAUSE -> node.process.resume();
                     case SLOW -> node.maxLagMillis = 2;
@@ -188,6 +192,38 @@ public final class RandomGossipRun implements Consumer<Simulator> {
             simulator.pick(cluster.members()).write(WriteConcern.ONE, new MergeCommand.Delete(key));
             simulator.runFor(150);
             restore(node, image, new MergeCommand.Put(key, key));
+        }
+
+        /** One peer gets a write of the node after the others last heard from that peer. The node then forgets the write. */
+        private void forgetAWrite(GossipNode node) {
+            GossipNode.Image image = node.image();
+            List<GossipNode> others =
+                    cluster.members().stream().filter(other -> other != node).toList();
+            GossipNode holder = simulator.pick(others);
+            cluster.network.isolate(node.host);
+            node.write(WriteConcern.ONE, command(simulator));
+            holder.write(WriteConcern.ONE, command(simulator));
+            simulator.runFor(80);
+            cluster.network.isolate(holder.host);
+            cluster.network.mendOneWay(node.host, holder.host);
+            cluster.network.mendOneWay(holder.host, node.host);
+            simulator.runFor(80);
+            restore(node, image, command(simulator));
+            cluster.network.mendAll();
+            cluster.network.isolate(holder.host);
+            simulator.runFor(500);
+        }
+
+        /** The last reading that the members have of the node's clock is far ahead. */
+        private void removeForItsClock(GossipNode node) {
+            node.crash();
+            node.start();
+            node.clockOffsetMillis = Duration.ofHours(1).toMillis();
+            node.write(WriteConcern.ONE, command(simulator));
+            simulator.runFor(50);
+            change(Fault.REMOVE, node);
+            simulator.runFor(50);
+            node.clockOffsetMillis = 0;
         }
 
         /** The node has just started, so it has heard no other clock. */
