@@ -43,11 +43,8 @@ public final class GossipReplica {
     private boolean halted;
     private VersionVector floor;
     private VersionVector checkpoint = VersionVector.EMPTY;
-    private VersionVector stable = VersionVector.EMPTY;
+    private final StableFrontier stable = new StableFrontier();
     private VersionVector settled = VersionVector.EMPTY;
-    /** The value of {@link #settled} when the current round of statuses began. */
-    private VersionVector candidate = VersionVector.EMPTY;
-
     private boolean ticked;
     private long nowMillis;
     private long exchangedMillis;
@@ -353,9 +350,7 @@ public final class GossipReplica {
             frontier = frontier.meet(peer.settled(log.applied(), replicas.version()));
         }
         settled = frontier;
-        if (own.isConfirmedInRound() && peers.values().stream().allMatch(PeerView::isConfirmedInRound)) {
-            endRound();
-        }
+        stable.advance(settled, own, peers.values(), actions::add);
         // The log does not wait for the frontier, which stands still while a full disk keeps the peers' writes out.
         VersionVector collectable = checkpoint.meet(log.durable());
         for (PeerView peer : peers.values()) {
@@ -365,22 +360,6 @@ public final class GossipReplica {
             floor = floor.join(collectable);
             log.mark(marker());
         }
-    }
-
-    /**
-     * Declares stable what two successive rounds of statuses agree on. One round is not enough: a replica whose disk went back no longer
-     * reports the writes that it has lost, and a peer may have received them after its own status. The peer's next status names them.
-     */
-    private void endRound() {
-        VersionVector agreed = candidate.meet(settled);
-        boolean isFinal = !own.awaitsRemoved() && peers.values().stream().noneMatch(PeerView::awaitsRemoved);
-        if (isFinal && !stable.covers(agreed)) {
-            stable = stable.join(agreed);
-            actions.add(new Action.Stable(stable));
-        }
-        candidate = settled;
-        own.beginRound();
-        peers.values().forEach(PeerView::beginRound);
     }
 
     /** Returns what the events since the last call ask for. */
@@ -478,7 +457,7 @@ public final class GossipReplica {
 
     /** Returns the last {@link Action.Stable} frontier. It is empty after a restart. */
     public VersionVector stable() {
-        return stable;
+        return stable.get();
     }
 
     /** Returns the frontier of the last exchange, whether or not a removed replica is awaited. It can go back. */

@@ -58,7 +58,7 @@ class PlantedGossipBugsTest {
         REMOVED_REPLICA_IS_NOT_AWAITED(GossipRule.REMOVED_PASSES_ON, "GossipReplica", "awaited::begin", "awaited::end"),
         ANY_ANSWER_ENDS_A_DEPARTURE(
                 GossipRule.REMOVED_PASSES_ON, "Departure", "answer.have().covers(offer.get().durable())", "true"),
-        TOMBSTONES_DO_NOT_WAIT_FOR_THE_REMOVED(GossipRule.STABLE_IS_FINAL, "GossipReplica", "isFinal &&", ""),
+        TOMBSTONES_DO_NOT_WAIT_FOR_THE_REMOVED(GossipRule.STABLE_IS_FINAL, "StableFrontier", "isFinal &&", ""),
         LATE_WRITE_IS_NOT_REPAIRED(
                 GossipRule.EQUAL_STATE, "conflict.LateWrites", "effect.stamp() <= collected.stamp()", "false"),
         WRITE_FROM_THE_FUTURE_WAITS(
