@@ -150,6 +150,12 @@ final class ClusterJudge {
         findings.add(new ClusterFinding(code, node, shard, message));
     }
 
+    private void addOfNode(Code code, String name, String address, String message) {
+        List<NextAction> actions =
+                name.equals(address) ? DefaultActions.ofUnnamedNode(code, address) : DefaultActions.of(code, name, "");
+        findings.add(new ClusterFinding(code, name, "", message, actions));
+    }
+
     /** Goes by name, because a node that has moved may share its address with the record of one that is down. */
     private List<ClusterStatus.Node> judgeNodes() {
         Map<String, String> addresses = new TreeMap<>();
@@ -176,7 +182,7 @@ final class ClusterJudge {
             Optional<NodeStatus> status = Optional.ofNullable(serving.get(name));
             if (status.isEmpty()
                     && findings.stream().noneMatch(found -> found.node().equals(name))) {
-                add(Code.NODE_DOWN, name, "", name + " does not answer");
+                addOfNode(Code.NODE_DOWN, name, address, name + " does not answer");
             }
             Optional<Observation> suspicion = status.flatMap(node -> suspicionOf(node.peer(), ""));
             suspicion.ifPresent(seen -> add(Code.NODE_SUSPECT, name, "", name + ": " + seen.reason()));
@@ -222,10 +228,10 @@ final class ClusterJudge {
     }
 
     private void addStray(String name, String address, String what) {
-        add(
+        addOfNode(
                 Code.NODE_NOT_SERVING,
                 name,
-                "",
+                address,
                 (name.equals(address) ? "the node" : name) + " at " + address + " " + what);
     }
 

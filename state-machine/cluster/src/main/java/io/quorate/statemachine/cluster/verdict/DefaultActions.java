@@ -16,6 +16,11 @@ final class DefaultActions {
 
     private DefaultActions() {}
 
+    /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
+    static List<NextAction> ofUnnamedNode(Code code, String address) {
+        return code == Code.NODE_DOWN ? List.of(start(address)) : List.of(INSPECT);
+    }
+
     static List<NextAction> of(Code code, String node, String shard) {
         return switch (code) {
             case NO_CLUSTER -> List.of(run("init"));
