@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.logapp.LogApplication;
+import io.quorate.statemachine.node.AdminPause;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -38,12 +39,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A gossip shard on three whole nodes. Every write increments one counter, so a write that is lost or applied twice shows. */
 @Tag("integration")
@@ -244,8 +248,10 @@ class GossipShardTest {
         awaitConverged(List.of("n3"), 100);
     }
 
-    @Test
-    void aReplicaThatWasRemovedWhileAwayPassesItsWritesOnBeforeItIsAddedAgain() throws IOException {
+    /** The node deletes its removed replica by itself. The addition waits for that before one of its steps, or with 0 before none. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 3, 4, 5, 6})
+    void aReplicaThatWasRemovedWhileAwayPassesItsWritesOnBeforeItIsAddedAgain(int step) throws IOException {
         write(ALL, 1, WriteConcern.ALL);
         nodes.stop("n1");
         nodes.stop("n2");
@@ -255,7 +261,14 @@ class GossipShardTest {
         nodes.start("n2");
         admin.removePeer(CARTS, new NodeId("n3"));
 
-        admin.addPeer(CARTS, nodes.start("n3"), true);
+        String address = nodes.start("n3");
+        Supplier<Optional<HostedShard>> served =
+                () -> nodes.node("n3").host().orElseThrow().find(CARTS);
+        Optional<HostedShard> removed = served.get();
+        AdminPause.beforeChange(admin, step, () -> await().atMost(TIMEOUT)
+                .until(() -> removed.isEmpty() || !served.get().equals(removed)));
+
+        admin.addPeer(CARTS, address, true);
         awaitConverged(ALL, 13);
         await().atMost(TIMEOUT).until(() -> ALL.stream().allMatch(name -> isZero(name, "gossip.awaited")));
     }

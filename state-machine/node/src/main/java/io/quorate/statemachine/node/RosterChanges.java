@@ -211,7 +211,12 @@ final class RosterChanges {
                 new ShardOps.Open(shard.withPeers(roster.peers()), found, Optional.of(peer.id()), Optional.empty());
         calls.eventually(deadline, "node " + peer.id().node() + " at " + peer.address(), () -> {
             calls.call(peer, ShardOps.OPEN, opening, ClusterCalls.remaining(deadline));
-            return configure(peer, roster);
+            try {
+                return configure(peer, roster);
+            } catch (AdminException e) {
+                // Opening finds a replica that was removed earlier, which the node may delete at any moment.
+                throw e.error().equals("UNKNOWN_SHARD") ? new AdminException("BEHIND", e.getMessage(), e) : e;
+            }
         });
     }
 
