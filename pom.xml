@@ -40,7 +40,7 @@
 
   <properties>
     <!-- What the build reports as its release; it ends in -dev between releases. The Maven version does not change. -->
-    <quorate.release>0.4-dev</quorate.release>
+    <quorate.release>0.5-dev</quorate.release>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
