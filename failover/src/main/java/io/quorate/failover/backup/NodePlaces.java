@@ -6,6 +6,7 @@ import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
 import java.io.IOException;
 import java.util.HashMap;

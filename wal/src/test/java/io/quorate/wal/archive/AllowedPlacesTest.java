@@ -1,4 +1,4 @@
-package io.quorate.failover.backup;
+package io.quorate.wal.archive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,4 +1,4 @@
-package io.quorate.failover.backup;
+package io.quorate.wal.archive;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Decides whether a place that a remote caller names is at or below one that the node's configuration lists. API: internal. */
+/** Decides whether a place that a remote caller names is at or below one that the node's configuration lists. */
 public final class AllowedPlaces {
     private static final String S3 = "s3://";
     /** A bucket has no user, port or query, so a place cannot choose the server. */
@@ -36,7 +36,7 @@ public final class AllowedPlaces {
     }
 
     /** @throws IllegalArgumentException as {@link #checkForm} does */
-    static boolean allow(List<String> allowed, String place) throws IOException {
+    public static boolean allow(List<String> allowed, String place) throws IOException {
         checkForm(place);
         for (String root : allowed) {
             if (root.startsWith(S3) == place.startsWith(S3) && contains(root, place)) {
