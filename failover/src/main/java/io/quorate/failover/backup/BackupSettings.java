@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Bytes;

@@ -1,6 +1,5 @@
 package io.quorate.server.api;
 
-import io.quorate.failover.backup.AllowedPlaces;
 import io.quorate.failover.backup.BackupInfo;
 import io.quorate.failover.backup.BackupSchedule;
 import io.quorate.failover.backup.BackupScheduleAdmin;
@@ -11,6 +10,7 @@ import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.server.http.HttpReply;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.AllowedPlaces;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
