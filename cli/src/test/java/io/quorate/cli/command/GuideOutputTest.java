@@ -44,6 +44,7 @@ class GuideOutputTest {
     /** One test, because each guide leaves the cluster as the next one needs it. */
     @Test
     void theCommandsPrintWhatTheGuidesShow() throws Exception {
+        follow("operations.md", "");
         follow("backup.md", "", "./quorate shards remove orders --yes");
         follow("gossip.md", "", "");
         sendHttpRequests();
@@ -58,11 +59,13 @@ class GuideOutputTest {
         follow("raid.md", "");
         shell.quorate("raid delete orders backup/monday --yes");
 
-        follow("standby.md", """
+        follow("slots.md", """
                 export A=127.0.0.1:7001,127.0.0.1:7002,127.0.0.1:7003
                 export B=127.0.0.1:7005
                 ./quorate init --server $B
-                """, "");
+                """);
+        shell.quorate("slots drop orders mirror --yes");
+        follow("standby.md", "", "");
         follow("failover.md", "");
     }
 

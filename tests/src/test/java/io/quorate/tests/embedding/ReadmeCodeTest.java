@@ -208,7 +208,7 @@ class ReadmeCodeTest {
                                         "COUNTER\n", blocks("docs/own-state.md").get(0))
                                 .replace(
                                         "SUBSCRIPTION\n",
-                                        blocks("docs/retries-and-changes.md").get(1))
+                                        blocks("docs/slots.md").get(0))
                                 .replace("START\n", guide.get(0)));
         compile(host, program);
         String[] addresses =
