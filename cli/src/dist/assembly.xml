@@ -47,6 +47,7 @@
         <include>LICENSE</include>
         <include>README.md</include>
         <include>CONTRIBUTING.md</include>
+        <include>bench/README.md</include>
         <include>config/node.yaml</include>
         <include>config/deploy/**</include>
         <include>config/monitoring/**</include>

@@ -5,18 +5,13 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 
 import io.quorate.gossip.swim.SwimSettings;
 import io.quorate.tests.simulation.swim.SwimFigures.FalseDeaths;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Holds the simulated speed to its goals. With {@code -Ddocs.update=true}, the long test redraws the plot in the docs. */
+/** Holds the simulated speed to its goals. */
 class SwimCurvesTest {
-    private static final Path PLOT = Path.of("..", "docs", "membership-curves.svg");
-
     @Test
     void thirtyTwoMembersMeetTheGoals() {
         measure(32, 16);
@@ -24,13 +19,10 @@ class SwimCurvesTest {
 
     @Test
     @Tag("chaos")
-    void upTo4096MembersMeetTheGoalsWithTheSameLoadPerMember() throws IOException {
+    void upTo4096MembersMeetTheGoalsWithTheSameLoadPerMember() {
         List<SwimFigures> rows = Stream.of(32, 128, 1_024, 4_096)
                 .map(members -> measure(members, members < 4_096 ? 100 : 32))
                 .toList();
-        if (Boolean.getBoolean("docs.update")) {
-            Files.writeString(PLOT, CurvePlot.of(rows));
-        }
         assertThat(rows.subList(1, rows.size())).allSatisfy(row -> assertThat(row.messages())
                 .isCloseTo(rows.get(1).messages(), withinPercentage(5)));
     }
