@@ -359,6 +359,20 @@ tests:
         exp_samples:
           - {labels: '{alertname="QuorateReplicasDiffer"}', value: 1}
 
+  - name: a damaged backup is reported after five minutes
+    interval: 1m
+    input_series:
+      - *scraped
+      - {series: quorate_backup_failing, values: 0x20}
+      - {series: quorate_backup_unscheduled, values: 0x20}
+      - {series: quorate_backup_damaged, values: 0x4 1x15}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - expr: *firing
+        eval_time: 11m
+        exp_samples:
+          - {labels: '{alertname="QuorateBackupsAtRisk"}', value: 1}
+
   - name: an overdue backup is reported after five minutes
     interval: 1m
     input_series:

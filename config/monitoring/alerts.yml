@@ -236,6 +236,14 @@ groups:
           summary: "The schedule on {{ $labels.instance }} has made no complete backup for two periods."
           description: "Run `quorate backup schedule`, which shows why the last run failed or was incomplete."
 
+      - alert: QuorateBackupsAtRisk
+        expr: quorate_backup_failing + quorate_backup_damaged + quorate_backup_unscheduled > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} reports a failing backup place, a damaged backup, or a missing schedule."
+          description: "Run `quorate status`, which names the cause and the next step."
+
   - name: quorate-copies
     rules:
       - alert: QuorateSlotRetainsLog

@@ -176,6 +176,7 @@ class CommandAnswersTest {
                 "archive stop events --yes",
                 "backup create " + directory.resolve("backups"),
                 "backup list " + directory.resolve("backups"),
+                "backup delete " + directory.resolve("backups") + " --number 1 --yes",
                 "backup schedule",
                 "backup verify " + directory,
                 "backup restore " + directory,

@@ -91,7 +91,8 @@ class AccessMatrixTest {
             digest checkpoint versions.raise slots.change objects.list objects.change archive.check engine.check
             backup.begin backup.read restore.marks restore.mark lineage.list lineage.adopt
             backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard
-            backup.place.allows backup.place.mark backup.place.check backup.place.find backup.place.list
+            backup.place.allows backup.place.mark backup.place.check backup.place.find backup.place.list backup.place.delete
+            backup.schedule.confirm backup.schedule.lapse backup.schedule.keep
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal

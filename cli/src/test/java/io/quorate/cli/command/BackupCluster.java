@@ -19,6 +19,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ApplyResult;
@@ -30,6 +31,8 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,12 +40,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** A cluster in this JVM that also has an application with its own state, and whose commands a test can intercept at each step. */
 final class BackupCluster implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** Calls to the place {@code allowed/mount} hang while a test holds this. */
+    final Semaphore mount = new Semaphore(1);
 
     private final Path directory;
     private final List<String> addresses = MovableNodes.freeAddresses(5);
@@ -90,8 +97,30 @@ final class BackupCluster implements AutoCloseable {
     private BackupSettings backupSettings(String node) {
         return new BackupSettings(
                 List.of(directory.resolveSibling("allowed").toString()),
-                place -> new DirectoryArchiveStore(Path.of(place, place.endsWith("unshared") ? node : "")),
+                place -> {
+                    ArchiveStore store =
+                            new DirectoryArchiveStore(Path.of(place, place.endsWith("unshared") ? node : ""));
+                    return place.endsWith("mount") ? hangingWith(store) : store;
+                },
                 Optional.empty());
+    }
+
+    /** As on a hard NFS mount, a call that hangs ignores interrupts. */
+    private ArchiveStore hangingWith(ArchiveStore store) {
+        return (ArchiveStore) Proxy.newProxyInstance(
+                ArchiveStore.class.getClassLoader(),
+                new Class<?>[] {ArchiveStore.class},
+                (proxy, method, arguments) -> {
+                    if (method.getDeclaringClass() == ArchiveStore.class) {
+                        mount.acquireUninterruptibly();
+                        mount.release();
+                    }
+                    try {
+                        return method.invoke(store, arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getCause();
+                    }
+                });
     }
 
     int metadataLeader() {

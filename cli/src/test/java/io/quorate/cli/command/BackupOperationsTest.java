@@ -212,7 +212,7 @@ class BackupOperationsTest {
         assertThat(CommandRun.of("backup", "verify", secret.toString()).err()).contains("it is encrypted");
         assertThat(new DirectoryArchiveStore(unshared).list(""))
                 .isNotEmpty()
-                .allMatch(name -> name.startsWith("backup-1/"));
+                .allMatch(name -> name.startsWith("backup-1/") || name.equals("owner"));
     }
 
     private void abortARestore(BackupCluster cluster, ClusterAdmin admin) {

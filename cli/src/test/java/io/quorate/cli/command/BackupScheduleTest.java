@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.failover.backup.BackupCondition;
 import io.quorate.failover.backup.BackupInfo;
 import io.quorate.failover.backup.Backups;
 import io.quorate.wal.archive.DirectoryArchiveStore;
@@ -13,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -75,7 +77,12 @@ class BackupScheduleTest {
             assertThat(fresh.expect(ExitCode.REFUSED, "backup schedule " + place)
                             .err())
                     .contains("another cluster");
-            fresh.run("backup restore " + place);
+            assertThat(fresh.expect(ExitCode.OK, "backup restore " + place).err())
+                    .contains("does not stop", "schedule is not restored");
+            awaitFinding(fresh, "backup_unscheduled");
+            assertThat(fresh.run("backup schedule " + directory.resolve("allowed/next")))
+                    .contains("every 1s, keeping 2");
+            fresh.awaitHealthy();
             assertThat(fresh.digests(SHARDS)).isEqualTo(digests);
             assertThat(fresh.run("kv get orders second") + fresh.run("kv get carts third"))
                     .isEqualTo("secondthird");
@@ -83,6 +90,78 @@ class BackupScheduleTest {
             fresh.run("raid get orders file --save " + directory.resolve("saved"));
             assertThat(directory.resolve("saved")).hasContent("striped");
         }
+    }
+
+    @Test
+    void theScheduleAndTheLastBackupOfALostShardSurviveTheLossOfAllMetadata() throws IOException {
+        Path place = directory.resolve("allowed/backups");
+        try (BackupCluster cluster = new BackupCluster(directory.resolve("n"), 1)) {
+            cluster.start(2);
+            cluster.run("nodes add " + cluster.address(2));
+            cluster.run("shards create lost --nodes n1");
+            cluster.run("shards create kept --nodes n2");
+            cluster.run("kv put lost k precious");
+            cluster.run("backup schedule " + place + " --every 1s --keep 1");
+            awaitBackup(place, BackupInfo::isComplete);
+            await().atMost(BackupCluster.TIMEOUT).until(() -> Files.exists(directory.resolve("n/n2/BACKUP-SCHEDULE")));
+
+            cluster.stop(1);
+            cluster.attempt("recover --lost n1 --yes", line -> {});
+            cluster.attempt("shards remove lost --yes", line -> {});
+
+            awaitBackup(place, backup -> backup.shards().size() == 1);
+            awaitBackup(place, backup -> backup.shards().size() == 1);
+            awaitFinding(cluster, "backup_retained");
+            BackupCondition last = Backups.in(place).inspect().get(0);
+            assertThat(CommandRun.run("backup list " + place).out())
+                    .contains("may be the last copy of writes to [lost]");
+            cluster.run("backup restore --only lost --number " + last.backup().number() + " " + place);
+            assertThat(cluster.run("kv get lost k")).isEqualTo("precious");
+            await("the restored shard covers the old backup")
+                    .atMost(BackupCluster.TIMEOUT)
+                    .until(() -> Backups.in(place).list().stream().noneMatch(last.backup()::equals));
+        }
+    }
+
+    @Test
+    void aPlaceThatHangsIsReportedAndDoesNotBlockAMove() throws IOException {
+        Path mount = directory.resolve("allowed/mount");
+        Path other = directory.resolve("allowed/other");
+        try (BackupCluster cluster = new BackupCluster(directory.resolve("n"), 1)) {
+            cluster.run("shards create orders");
+            cluster.run("backup schedule " + mount + " --every 1s --keep 5");
+            await().atMost(BackupCluster.TIMEOUT)
+                    .until(() -> Backups.in(mount).list().size() > 2);
+            cluster.mount.acquireUninterruptibly();
+            try {
+                awaitFinding(cluster, "it hangs");
+                assertThat(cluster.run("backup schedule " + other)).contains("every 1s, keeping 5");
+                await().atMost(BackupCluster.TIMEOUT)
+                        .until(() -> Backups.in(other).list().size() > 2);
+                cluster.awaitHealthy();
+            } finally {
+                cluster.mount.release();
+            }
+            assertThat(cluster.expect(ExitCode.OK, "backup schedule --keep 1 " + other)
+                            .err())
+                    .contains("--keep 1 deletes backups");
+
+            assertThat(CommandRun.of("backup", "delete", mount.toString(), "--number", "1")
+                            .status())
+                    .isEqualTo(ExitCode.USAGE.status());
+            CommandRun.run("backup delete " + mount + " --number 1 --force --yes");
+            assertThat(Backups.in(mount).list())
+                    .extracting(BackupInfo::number)
+                    .doesNotContain(1)
+                    .contains(2);
+            Backups.in(mount).verify(Optional.of(2));
+        }
+    }
+
+    private static void awaitFinding(BackupCluster cluster, String text) {
+        await().atMost(BackupCluster.TIMEOUT).untilAsserted(() -> assertThat(
+                        cluster.attempt("status --json", line -> {}).out())
+                .contains(text));
     }
 
     private void assertRefusals(BackupCluster cluster) {

@@ -54,7 +54,10 @@ class MonitoringPageTest {
         List<Integer> httpPorts = FreePorts.pick(NODES);
         try (LocalNodes nodes = new LocalNodes(directory, NODES, "")) {
             for (int node = 1; node <= NODES; node++) {
-                nodes.start(node, "drain: 1s\nhttp: 127.0.0.1:" + httpPorts.get(node - 1) + "\n");
+                nodes.start(
+                        node,
+                        "drain: 1s\nbackupPlaces: [" + directory.resolve("backups") + "]\nhttp: 127.0.0.1:"
+                                + httpPorts.get(node - 1) + "\n");
             }
             createShardWithEveryFeature(nodes.servers(NODES));
 
@@ -79,6 +82,7 @@ class MonitoringPageTest {
         run("archive start orders " + directory.resolve("archive") + options);
         Path file = Files.writeString(directory.resolve("file"), "content");
         run("raid put orders file " + file + " --redundancy raid1:" + NODES + options);
+        run("backup schedule " + directory.resolve("backups") + options);
     }
 
     private static Map<String, String> scrape(List<Integer> ports) throws IOException, InterruptedException {

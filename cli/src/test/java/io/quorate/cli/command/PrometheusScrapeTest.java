@@ -79,11 +79,12 @@ class PrometheusScrapeTest {
         for (String shard : List.of("orders", "ledger", "carts", "witnessed")) {
             run("kv put " + shard + " key value");
         }
+        run("backup schedule " + directory.resolve("backups") + " --every 24h");
     }
 
     private static String settings(int node) {
-        return "drain: 100ms\nhttp: %s\ntls: {certificate: %s, key: %s, ca: %2$s}\n"
-                .formatted(targets.get(node - 1), tls.certificate(), tls.privateKey());
+        return "drain: 100ms\nhttp: %s\ntls: {certificate: %s, key: %s, ca: %2$s}\nbackupPlaces: [%s]\n"
+                .formatted(targets.get(node - 1), tls.certificate(), tls.privateKey(), directory.resolve("backups"));
     }
 
     private static void createShards() throws IOException {

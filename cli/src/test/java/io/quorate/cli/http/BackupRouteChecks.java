@@ -29,6 +29,10 @@ record BackupRouteChecks(ApiCaller api, ClusterAdmin admin, String backupPlace) 
         awaitDone(api.post("backups/restore", restore).expect(202));
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> api.get("shards/saved/keys/k").expect(200, "kept"));
+        api.delete("backups/1?place=" + place).expect(400, "NOT_CONFIRMED");
+        api.delete("backups/2?confirm=true&place=" + place).expect(404, "UNKNOWN_BACKUP");
+        api.delete("backups/1?confirm=true&place=" + place).expect(200);
+        api.get("backups?place=" + place).expect(200, "\"backups\":[]");
     }
 
     private void awaitDone(Exchange started) {
@@ -44,6 +48,8 @@ record BackupRouteChecks(ApiCaller api, ClusterAdmin admin, String backupPlace) 
                 .expect(200);
         try {
             api.get("backups/schedule").expect(200, "\"everyMillis\":3600000,\"keep\":3");
+            api.json("PUT", "backups/schedule", "{'place':'" + backupPlace + "','everyMillis':7200000}")
+                    .expect(200, "\"everyMillis\":7200000,\"keep\":3");
         } finally {
             api.delete("backups/schedule").expect(200);
         }

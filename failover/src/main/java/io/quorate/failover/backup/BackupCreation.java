@@ -36,8 +36,8 @@ final class BackupCreation implements BackupProcedure.Copying {
     private final boolean scheduled;
     private final Map<String, String> zones = new TreeMap<>();
     private Optional<FailoverJson.Policy> failover = Optional.empty();
-    private long startedMillis;
-    private List<SavedShard> earlier = List.of();
+    private Optional<ScheduleDeclaration> schedule = Optional.empty();
+    private BackupBase base;
     private int copies;
     private int failures;
 
@@ -62,12 +62,30 @@ final class BackupCreation implements BackupProcedure.Copying {
     /** Reads the cluster's settings, and claims a number. */
     @Override
     public int begin() throws IOException {
-        startedMillis = System.currentTimeMillis();
+        base = BackupBase.none(System.currentTimeMillis());
+        readSettings();
+        return place.begin(admin.cluster().orElseThrow());
+    }
+
+    private void readSettings() {
         calls.nodes(calls.deadline()).stream()
                 .filter(node -> !node.zone().isEmpty())
                 .forEach(node -> zones.put(node.node().value(), node.zone()));
         failover = ClusterSettings.failoverOf(admin).map(FailoverJson::write);
-        return place.begin(admin.cluster().orElseThrow(), scheduled);
+        try {
+            schedule = calls.onMetadata(ScheduleOps.GET, AdminOperation.EMPTY).declaration();
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+        }
+    }
+
+    /** Copies the shards under a number that a scheduled run has claimed. */
+    BackupManifest copy(int number, BackupBase earlier) throws IOException {
+        base = earlier;
+        readSettings();
+        return copy(number, UUID.randomUUID());
     }
 
     /** Copies the shards, and returns the manifest to commit. A failure gives the number up. */
@@ -76,11 +94,6 @@ final class BackupCreation implements BackupProcedure.Copying {
         ShardInventory inventory;
         List<SavedFamily> lineage;
         try {
-            if (scheduled) {
-                earlier = place.newestScheduledBefore(number)
-                        .map(BackupManifest::shards)
-                        .orElse(List.of());
-            }
             inventory = copyAll(place.folder(number));
             lineage = lineageOf(inventory);
             report.checkNotStopped();
@@ -108,14 +121,16 @@ final class BackupCreation implements BackupProcedure.Copying {
         return new BackupManifest(
                 id,
                 admin.cluster().orElseThrow(),
-                startedMillis,
+                base.startedMillis(),
                 shards,
                 inventory.routes(),
                 zones,
                 failover,
                 lineage,
                 report.gaps(),
-                scheduled);
+                scheduled,
+                schedule,
+                Optional.empty());
     }
 
     private List<SavedFamily> lineageOf(ShardInventory inventory) {
@@ -169,15 +184,13 @@ final class BackupCreation implements BackupProcedure.Copying {
     private SavedShard copy(ShardId shard, BackupFolder backup) throws IOException {
         String path = BackupPlace.DATA + "/" + shard + "." + ++copies;
         try {
-            Optional<SavedShard> before =
-                    earlier.stream().filter(other -> other.name().equals(shard)).findAny();
             return new ShardBackup(
                             admin,
                             scheduled ? backup.place() : backup,
                             scheduled ? backup.prefix() + path : path,
                             report,
                             scheduled,
-                            before)
+                            base)
                     .copy(shard);
         } catch (AdminException e) {
             discard(backup.below(path));

@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.archive.SealedArchiveStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -30,6 +31,10 @@ record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) imple
         return new BackupFolder(root, "", key);
     }
 
+    BackupFolder ofBackup(int number) {
+        return place().below("backup-" + number);
+    }
+
     BackupFolder below(String path) {
         return new BackupFolder(root, prefix + path + "/", key);
     }
@@ -42,6 +47,14 @@ record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) imple
     void clear() throws IOException {
         for (String name : list("")) {
             delete(name);
+        }
+    }
+
+    /** Removes the directories that hold no object, if the store has directories. Nothing may write to the folder. */
+    void removeEmpty() throws IOException {
+        if ((root instanceof WatchedStore watched ? watched.store() : root)
+                instanceof DirectoryArchiveStore directory) {
+            directory.removeEmpty(prefix.replaceFirst("/$", ""));
         }
     }
 

@@ -105,6 +105,19 @@ public final class BackupJob {
 
     public Optional<BackupResult> restore(Optional<Integer> number, RestoreOptions options) {
         StoredBackup backup = backups.open(number, report);
+        // The restore takes a hold of its own once it has begun.
+        BackupHold hold = new BackupHold(backup.place(), backup.number(), UUID.randomUUID());
+        try {
+            hold.take(System.currentTimeMillis(), BackupHold.OF_START, why -> {});
+            return restore(backup, options);
+        } catch (IOException e) {
+            throw BackupRestore.refusal(e);
+        } finally {
+            hold.release();
+        }
+    }
+
+    private Optional<BackupResult> restore(StoredBackup backup, RestoreOptions options) {
         RestoreKind.Arguments arguments =
                 RestoreKind.Arguments.of(place, PlaceOps.Found.of(backup, options.shards()), options);
         Supplier<BackupResult> own = () ->

@@ -13,12 +13,10 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.TierPolicy;
 import java.io.IOException;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -30,6 +28,8 @@ import java.util.UUID;
  * @param failover empty if the nodes do not run failover
  * @param lineage empty if no shard has had a standby in another cluster, and in backups of release 0.3
  * @param gaps what an incomplete backup may lack; release 0.3 neither writes nor reads it
+ * @param schedule that of the cluster; release 0.4 neither writes nor reads it
+ * @param succession only in a scheduled backup; likewise
  */
 record BackupManifest(
         UUID id,
@@ -41,9 +41,21 @@ record BackupManifest(
         Optional<FailoverJson.Policy> failover,
         @IfSet List<SavedFamily> lineage,
         @IfSet List<String> gaps,
-        @IfSet boolean scheduled) {
+        @IfSet boolean scheduled,
+        Optional<ScheduleDeclaration> schedule,
+        Optional<Succession> succession) {
     private static final String MAGIC = "QUORATE-BACKUP 1 ";
     private static final String SCHEDULED_MAGIC = "QUORATE-BACKUP 2 ";
+
+    /**
+     * Where a scheduled backup stands among those of its cluster.
+     *
+     * @param series changes when the cluster's metadata has gone back in time, because its shards may have done so too
+     * @param sequence counts the commits
+     */
+    record Succession(long series, long sequence) {
+        static final Succession NONE = new Succession(0, 0);
+    }
 
     /**
      * A shard with its members at the time of the backup.
@@ -81,23 +93,48 @@ record BackupManifest(
      * A state below a path of the backup. It is layered in a scheduled backup, and otherwise an archive.
      *
      * @param identity that of the archive's manifest; empty for a layered state
+     * @param objects how many the archive has; 0 for a layered state, and in backups of release 0.4
+     * @param position only for a layered state; empty in backups of release 0.4
      */
-    record SavedState(String path, String identity, long sizeBytes, Optional<LayeredState> layered) {}
-
-    /** A striped file, whose content is in numbered objects below a path of the backup. */
-    record SavedFile(String name, StripeForm form, String path, long sizeBytes, int crc32c) {}
-
-    /** Returns the paths directly below which a scheduled backup has its objects. */
-    Set<String> paths() {
-        Set<String> paths = new HashSet<>();
-        for (SavedShard shard : shards) {
-            shard.state().flatMap(SavedState::layered).ifPresent(state -> {
-                state.layers().forEach(layer -> paths.add(layer.path()));
-                paths.add(state.outline().path());
-            });
-            shard.files().forEach(file -> paths.add(file.path()));
+    record SavedState(
+            String path,
+            String identity,
+            long sizeBytes,
+            Optional<LayeredState> layered,
+            @IfSet int objects,
+            Optional<ShardExtent.Position> position) {
+        SavedState at(ShardExtent.Position other) {
+            return new SavedState(path, identity, sizeBytes, layered, objects, Optional.of(other));
         }
-        return paths;
+    }
+
+    /**
+     * A striped file, whose content is in numbered objects below a path of the backup.
+     *
+     * @param sinceMillis when the backup began that wrote those; 0 in backups of release 0.4
+     */
+    record SavedFile(
+            String name,
+            StripeForm form,
+            String path,
+            long sizeBytes,
+            int crc32c,
+            @IfSet long sinceMillis) {}
+
+    BackupManifest following(Succession order) {
+        return new BackupManifest(
+                id,
+                cluster,
+                startedMillis,
+                shards,
+                routes,
+                zones,
+                failover,
+                lineage,
+                gaps,
+                scheduled,
+                schedule,
+                Optional.of(order));
     }
 
     Bytes encode() {

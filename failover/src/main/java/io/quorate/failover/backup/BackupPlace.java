@@ -1,25 +1,20 @@
 package io.quorate.failover.backup;
 
-import io.quorate.failover.backup.ExpiryPlan.Kind;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveStore;
-import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.archive.WriteProbe;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The numbered backups of one cluster. Only scheduled backups share objects.
@@ -29,24 +24,25 @@ import java.util.regex.Pattern;
  * backup-N/data/SHARD.K/   copy K of the backup: state/ is an archive, and file-VERSION/ is a striped file
  * backup-N/manifest        a {@link BackupManifest}, or the word "abandoned"
  * backup-N/expired         the backup no longer counts; later ones may still need some of its data
+ * owner                    names the one cluster that writes here; see {@link PlaceOwner}
+ * note1.N...               what became known of a backup after its commit; see {@link PlaceNote}
  * schedule-ID              shows a node that it sees the place for which the schedule was set
  * operation-ID             the same for a backup that the cluster runs; deleted at its end
  * </pre>
  *
  * <p>The manifest's name can be taken only once. So a backup is either committed or abandoned, and only an abandoned or
- * expired one is deleted. A scheduled backup has the {@link ObjectRun}s rows/ and outline/ in place of state/.
+ * expired one is deleted ({@link PlaceSweep}). A scheduled backup has the {@link ObjectRun}s rows/ and outline/ in place of state/.
  */
 final class BackupPlace {
     static final String DATA = "data";
 
-    private static final String MANIFEST = "manifest";
-    private static final String UNFINISHED = "unfinished";
-    private static final String EXPIRED = "expired";
+    static final String MANIFEST = "manifest";
+    static final String UNFINISHED = "unfinished";
+    static final String EXPIRED = "expired";
 
     private static final String SCHEDULED_CLAIM = "scheduled ";
     private static final int MAX_CLAIMS = 10;
     private static final Bytes ABANDONED = Bytes.utf8("abandoned\n");
-    private static final Pattern NAME = Pattern.compile("backup-([1-9][0-9]{0,8})/([^/]+).*");
 
     /** What a marker is for. */
     enum Purpose {
@@ -69,28 +65,16 @@ final class BackupPlace {
         this.report = report;
     }
 
+    BackupFolder root() {
+        return root;
+    }
+
     BackupFolder folder(int number) {
-        return root.below("backup-" + number);
+        return root.ofBackup(number);
     }
 
-    /** Returns the top-level names in each backup. */
-    private NavigableMap<Integer, Set<String>> list() throws IOException {
-        NavigableMap<Integer, Set<String>> found = new TreeMap<>();
-        for (String name : root.list("backup-")) {
-            Matcher parts = NAME.matcher(name);
-            if (parts.matches()) {
-                found.computeIfAbsent(Integer.valueOf(parts.group(1)), number -> new HashSet<>())
-                        .add(parts.group(2));
-            }
-        }
-        return found;
-    }
-
-    /** As {@link #list}, without the expired backups. */
-    private NavigableMap<Integer, Set<String>> listCurrent() throws IOException {
-        NavigableMap<Integer, Set<String>> all = list();
-        all.values().removeIf(names -> names.contains(EXPIRED));
-        return all;
+    private NavigableMap<Integer, NavigableSet<String>> list() throws IOException {
+        return PlaceListing.foldersOf(root);
     }
 
     /** A backup that has neither a manifest nor the claim was finished and has lost its manifest. */
@@ -104,8 +88,20 @@ final class BackupPlace {
 
     /** Opens a backup, by default the newest finished one. It never passes over a damaged one. */
     StoredBackup open(Optional<Integer> wanted) throws IOException {
-        NavigableMap<Integer, Set<String>> all = listCurrent();
+        try {
+            return openListed(wanted);
+        } catch (NoSuchFileException | UnusableManifestException e) {
+            return openListed(wanted); // It may have expired since it was listed.
+        }
+    }
+
+    private StoredBackup openListed(Optional<Integer> wanted) throws IOException {
+        NavigableMap<Integer, NavigableSet<String>> all = list();
         wanted.ifPresent(number -> all.keySet().retainAll(Set.of(number)));
+        // A backup that has expired just as its restore began stays until that ends.
+        if (wanted.isEmpty() || !isHeld(wanted.get())) {
+            all.values().removeIf(names -> names.contains(EXPIRED));
+        }
         if (all.isEmpty()) {
             throw new BackupException(
                     BackupException.Reason.NOT_FOUND,
@@ -115,6 +111,9 @@ final class BackupPlace {
         for (int number : all.descendingKeySet()) {
             if (!isUnfinished(number, all.get(number))) {
                 StoredBackup backup = read(number);
+                if (wanted.isEmpty()) {
+                    checkUnmixed(backup, all);
+                }
                 backup.manifest().gaps().forEach(gap -> report.warn("backup " + number + " is incomplete: " + gap));
                 return backup;
             }
@@ -123,45 +122,87 @@ final class BackupPlace {
         throw new IOException("the backup at " + root + " is incomplete; repeat 'quorate backup create'");
     }
 
-    /** Returns the finished backups, the oldest first, and warns of those that cannot be used. It fails if none can. */
-    List<StoredBackup> finished() throws IOException {
-        List<StoredBackup> found = new ArrayList<>();
-        List<IOException> failures = new ArrayList<>();
-        for (Map.Entry<Integer, Set<String>> entry : listCurrent().entrySet()) {
-            try {
-                if (!isUnfinished(entry.getKey(), entry.getValue())) {
-                    found.add(read(entry.getKey()));
-                }
-            } catch (IOException e) {
-                // The backup may have expired since it was listed.
-                if (listCurrent().containsKey(entry.getKey())) {
-                    failures.add(e);
-                }
+    /** Releases up to 0.4 let two clusters begin in one place, and then the newest backup may be the wrong cluster's. */
+    private void checkUnmixed(StoredBackup newest, NavigableMap<Integer, NavigableSet<String>> all) throws IOException {
+        for (int number : all.headMap(newest.number(), false).keySet()) {
+            Optional<ClusterId> other = all.get(number).contains(MANIFEST) ? clusterOf(number) : Optional.empty();
+            if (other.filter(newest.manifest().cluster()::equals).isPresent()) {
+                return;
+            }
+            if (other.isPresent()) {
+                throw new BackupException(
+                        BackupException.Reason.REFUSED,
+                        root + " holds backups of two clusters: backup " + number + " is of " + other.get()
+                                + ", and backup " + newest.number() + " of "
+                                + newest.manifest().cluster() + "; choose one with --number");
             }
         }
+    }
+
+    private Optional<ClusterId> clusterOf(int number) throws IOException {
+        try {
+            return readUnlessAbandoned(number).map(backup -> backup.manifest().cluster());
+        } catch (UnusableManifestException e) {
+            return Optional.empty();
+        }
+    }
+
+    private boolean isHeld(int number) throws IOException {
+        return PlaceListing.notesOf(root).stream()
+                .anyMatch(note -> note.number() == number && note.kind() == PlaceNote.Kind.HOLD);
+    }
+
+    /** Returns the finished backups, the oldest first, and warns of those that cannot be used. It fails if none has a usable manifest. */
+    List<BackupCondition> inspect(long nowMillis) throws IOException {
+        PlaceSurvey survey = PlaceSurvey.of(this);
+        List<BackupCondition> found = survey.conditions(nowMillis);
+        List<IOException> failures =
+                survey.numbers(PlaceSurvey.State.WITHOUT_MANIFEST, PlaceSurvey.State.UNREADABLE).stream()
+                        .map(survey.failures()::get)
+                        .toList();
         if (found.isEmpty() && !failures.isEmpty()) {
             throw failures.get(failures.size() - 1);
         }
-        failures.forEach(failure -> report.warn(BackupException.describe(failure)));
+        failures.forEach(failure -> report.warn(failure.getMessage()));
+        for (BackupCondition condition : found) {
+            condition
+                    .damage()
+                    .ifPresent(why -> report.warn("backup " + condition.backup().number() + " is damaged: " + why));
+        }
         return found;
     }
 
-    private StoredBackup read(int number) throws IOException {
+    /** Returns nothing for an abandoned number. */
+    Optional<StoredBackup> readUnlessAbandoned(int number) throws IOException {
         BackupFolder folder = folder(number);
+        Bytes stored;
         try {
-            return new StoredBackup(
-                    number, folder, BackupManifest.decode(folder.content().get(MANIFEST)));
-        } catch (IOException e) {
-            String why = e instanceof NoSuchFileException
-                    ? "it is incomplete, because its manifest is missing"
-                    : BackupException.describe(e);
-            throw new IOException(folder + " cannot be used: " + why, e);
+            stored = folder.get(MANIFEST);
+            if (stored.equals(ABANDONED)) {
+                return Optional.empty();
+            }
+            stored = folder.key().isPresent() ? folder.content().get(MANIFEST) : stored;
+        } catch (NoSuchFileException | ArchiveDamagedException e) {
+            throw new UnusableManifestException(folder, e);
         }
+        try {
+            return Optional.of(new StoredBackup(number, folder, BackupManifest.decode(stored)));
+        } catch (IOException e) {
+            throw new UnusableManifestException(folder, e);
+        }
+    }
+
+    StoredBackup read(int number) throws IOException {
+        return readUnlessAbandoned(number).orElseThrow(() -> new IOException(folder(number) + " was abandoned"));
     }
 
     /** Checks that the cluster's backups can go here, and leaves a marker. */
     void mark(Purpose purpose, UUID id, ClusterId cluster) throws IOException {
-        checkUsable(list(), cluster);
+        checkUsable(list(), cluster, false);
+        writeMarker(purpose, id);
+    }
+
+    void writeMarker(Purpose purpose, UUID id) throws IOException {
         root.content().putIfAbsent(purpose.prefix + id, Bytes.utf8(id + "\n"));
     }
 
@@ -187,30 +228,51 @@ final class BackupPlace {
         }
     }
 
-    private void checkUsable(NavigableMap<Integer, Set<String>> all, ClusterId cluster) throws IOException {
-        for (int number : all.descendingKeySet()) {
-            if (all.get(number).contains(MANIFEST) && !isAbandoned(number)) {
-                checkContinues(number, cluster);
-                break;
-            }
+    /** @param hasKey whether a marker has proved that the key is that of the place */
+    private void checkUsable(NavigableMap<Integer, NavigableSet<String>> all, ClusterId cluster, boolean hasKey)
+            throws IOException {
+        Optional<ClusterId> owner = PlaceOwner.of(root);
+        owner.ifPresent(first -> PlaceOwner.require(root, first, cluster));
+        if (owner.isEmpty() || !hasKey) {
+            checkContinues(all, cluster);
         }
         checkWritable();
+        if (owner.isEmpty()) {
+            PlaceOwner.take(root, cluster);
+        }
     }
 
-    /** Claims the next number. */
-    int begin(ClusterId cluster, boolean scheduled) throws IOException {
-        NavigableMap<Integer, Set<String>> all = list();
-        checkUsable(all, cluster);
+    /** Claims the next number for a {@code backup create}. */
+    int begin(ClusterId cluster) throws IOException {
+        return begin(cluster, false, 0);
+    }
+
+    /**
+     * Claims the next number for a scheduled run, which must have read its marker.
+     *
+     * @param used the highest number that the schedule knows. It is not used again, so that a backup which has vanished stays missing
+     */
+    int beginScheduled(ClusterId cluster, int used) throws IOException {
+        return begin(cluster, true, used);
+    }
+
+    private int begin(ClusterId cluster, boolean scheduled, int used) throws IOException {
+        NavigableMap<Integer, NavigableSet<String>> all = list();
+        checkUsable(all, cluster, scheduled);
         Bytes claim = Bytes.utf8((scheduled ? SCHEDULED_CLAIM : "") + UUID.randomUUID() + "\n");
         for (int attempt = 0; attempt < MAX_CLAIMS; attempt++) {
-            int number = all.isEmpty() ? 1 : all.lastKey() + 1;
+            int number = Math.max(used, all.isEmpty() ? 0 : all.lastKey()) + 1;
             while (!folder(number).putIfAbsent(UNFINISHED, claim)
                     || !folder(number).list(MANIFEST).isEmpty()) {
                 number++;
             }
             // Expiry frees low numbers, so a caller that was paused may have claimed one that was in use before.
             all = list();
-            if (all.tailMap(number, false).values().stream().noneMatch(names -> names.contains(MANIFEST))) {
+            boolean isMarked =
+                    all.getOrDefault(number, Collections.emptyNavigableSet()).contains(EXPIRED);
+            if (!isMarked
+                    && all.tailMap(number, false).values().stream()
+                            .noneMatch(names -> names.contains(MANIFEST) || names.contains(EXPIRED))) {
                 return number;
             }
             release(number);
@@ -220,7 +282,7 @@ final class BackupPlace {
     }
 
     /** Returns whether a schedule holds the claim on a number, or nothing if the claim has ended. */
-    private Optional<Boolean> isClaimedBySchedule(int number) throws IOException {
+    Optional<Boolean> isClaimedBySchedule(int number) throws IOException {
         try {
             return Optional.of(folder(number).get(UNFINISHED).utf8().startsWith(SCHEDULED_CLAIM));
         } catch (NoSuchFileException e) {
@@ -228,54 +290,48 @@ final class BackupPlace {
         }
     }
 
-    /** Returns the backup that a scheduled run builds on. The run must have claimed its number, which keeps that backup from expiring. */
-    Optional<BackupManifest> newestScheduledBefore(int claimed) throws IOException {
-        NavigableMap<Integer, Set<String>> earlier = listCurrent().headMap(claimed, false);
-        for (int number : earlier.descendingKeySet()) {
+    /** The newest readable manifest must be the cluster's. That also proves the key, and protects a place that has lost its owner. */
+    private void checkContinues(NavigableMap<Integer, NavigableSet<String>> all, ClusterId cluster) throws IOException {
+        Optional<IOException> unusable = Optional.empty();
+        for (int number : all.descendingKeySet()) {
             try {
-                if (!isUnfinished(number, earlier.get(number))) {
-                    BackupManifest manifest = read(number).manifest();
-                    if (manifest.scheduled()) {
-                        return Optional.of(manifest);
-                    }
+                Optional<StoredBackup> backup =
+                        all.get(number).contains(MANIFEST) && !all.get(number).contains(EXPIRED)
+                                ? readUnlessAbandoned(number)
+                                : Optional.empty();
+                if (backup.isPresent()) {
+                    PlaceOwner.require(root, backup.get().manifest().cluster(), cluster);
+                    return;
                 }
-            } catch (IOException e) {
-                report.warn("this backup is a full copy, because " + BackupException.describe(e));
-                break;
+            } catch (UnusableManifestException e) {
+                unusable = e.isMissing() ? unusable : unusable.or(() -> Optional.of(e));
             }
         }
-        return Optional.empty();
-    }
-
-    /** Otherwise a scheduled backup of a new, empty cluster would become the one that a restore uses. */
-    private void checkContinues(int newest, ClusterId cluster) {
-        try {
-            ClusterId owner = read(newest).manifest().cluster();
-            if (!owner.equals(cluster)) {
-                throw new BackupException(
-                        BackupException.Reason.REFUSED,
-                        root + " holds the backups of another cluster, " + owner + "; choose a new place");
-            }
-        } catch (IOException e) {
+        if (unusable.isPresent()) {
             throw new BackupException(
                     BackupException.Reason.REFUSED,
-                    e.getMessage() + "; to start again without it, choose a new place",
-                    e);
+                    unusable.get().getMessage() + "; to start again without it, choose a new place",
+                    unusable.get());
         }
     }
 
     /** Makes a backup count, and then deletes what earlier runs of its kind, scheduled or not, left unfinished. */
     StoredBackup commit(int number, BackupManifest manifest) throws IOException {
         BackupFolder folder = folder(number);
+        // The place may have been emptied, and taken by another cluster, since the claim.
+        PlaceOwner.of(root).ifPresent(owner -> PlaceOwner.require(root, owner, manifest.cluster()));
         if (folder.list(UNFINISHED).isEmpty() || !folder.content().putIfAbsent(MANIFEST, manifest.encode())) {
             throw new IOException(folder + " was deleted meanwhile, or a later backup has finished first");
         }
         if (folder.list(UNFINISHED).isEmpty()) {
             checkSurvived(number);
         }
-        for (Map.Entry<Integer, Set<String>> other :
-                list().headMap(number, true).entrySet()) {
+        // Without the right to delete, all earlier claims stay, and only the open ones matter.
+        boolean canDelete = release(number);
+        for (Map.Entry<Integer, NavigableSet<String>> other :
+                list().headMap(number, false).entrySet()) {
             if (other.getValue().contains(UNFINISHED)
+                    && (canDelete || !other.getValue().contains(MANIFEST))
                     && isClaimedBySchedule(other.getKey()).equals(Optional.of(manifest.scheduled()))) {
                 release(other.getKey());
             }
@@ -294,80 +350,33 @@ final class BackupPlace {
         }
     }
 
-    /**
-     * Deletes the scheduled backups that are no longer kept, except for the data that the kept ones need. A later call finishes the work of an
-     * interrupted one.
-     *
-     * @param own the scheduled backup that the caller has committed
-     * @throws IOException before it deletes anything if a manifest is unreadable, because nothing tells what that backup needs
-     */
-    void expire(int own, int keep) throws IOException {
-        List<ExpiryPlan.Entry> entries = new ArrayList<>();
-        for (Map.Entry<Integer, Set<String>> found : list().entrySet()) {
-            entries.add(entry(found.getKey(), found.getValue()));
-        }
-        ExpiryPlan plan = ExpiryPlan.of(entries, own, keep);
-        for (int number : plan.expired()) {
-            folder(number).putIfAbsent(EXPIRED, Bytes.EMPTY);
-        }
-        for (int number : plan.expired()) {
-            sweep(folder(number), plan);
-        }
-        for (int number : plan.abandoned()) {
-            sweep(folder(number), plan);
-        }
-    }
-
-    private ExpiryPlan.Entry entry(int number, Set<String> names) throws IOException {
-        if (names.contains(EXPIRED)) {
-            return new ExpiryPlan.Entry(number, Kind.EXPIRED, Set.of());
-        }
-        if (!names.contains(MANIFEST)) {
-            boolean isOpen =
-                    names.contains(UNFINISHED) && isClaimedBySchedule(number).orElse(true);
-            return new ExpiryPlan.Entry(number, isOpen ? Kind.OPEN : Kind.FOREIGN, Set.of());
-        }
-        if (isAbandoned(number)) {
-            return new ExpiryPlan.Entry(number, Kind.ABANDONED, Set.of());
-        }
-        BackupManifest manifest = read(number).manifest();
-        Kind scheduled = manifest.gaps().isEmpty() ? Kind.COMPLETE : Kind.INCOMPLETE;
-        return new ExpiryPlan.Entry(number, manifest.scheduled() ? scheduled : Kind.FOREIGN, manifest.paths());
-    }
-
-    /** The manifest stays for as long as any data does, so that no run can claim the number and then delete that data. */
-    private void sweep(BackupFolder folder, ExpiryPlan plan) throws IOException {
-        boolean isNeeded = false;
-        for (String name : folder.list(DATA + "/")) {
-            if (plan.needs(folder.prefix() + name)) {
-                isNeeded = true;
-            } else {
-                folder.delete(name);
-            }
-        }
-        if (!isNeeded) {
-            for (String name : List.of(UNFINISHED, MANIFEST, EXPIRED)) {
-                folder.delete(name);
-            }
-        }
-        if (root.root() instanceof DirectoryArchiveStore directory) {
-            directory.removeEmpty(folder.prefix().replaceFirst("/$", ""));
-        }
-    }
-
-    /** Ends a claim, and deletes the backup's data unless it was committed. */
-    void release(int number) {
+    /** Ends a claim, and deletes the backup's data unless it was committed. Returns whether all of that was possible. */
+    boolean release(int number) {
         try {
             endClaim(number);
+            return true;
         } catch (IOException e) {
             report.warn("unused objects stay in " + folder(number) + ": " + BackupException.describe(e));
+            return false;
         }
     }
 
     /** As {@link #release}. Once it has returned, the holder of the claim can no longer commit. */
     void endClaim(int number) throws IOException {
         BackupFolder folder = folder(number);
-        if (folder.putIfAbsent(MANIFEST, ABANDONED) || isAbandoned(number)) {
+        boolean isAbandoned;
+        try {
+            isAbandoned = folder.putIfAbsent(MANIFEST, ABANDONED) || isAbandoned(number);
+        } catch (IOException e) {
+            // A full place takes no manifest, and an open claim would keep it full. A commit needs its claim as well.
+            folder.delete(UNFINISHED);
+            isAbandoned = folder.list(MANIFEST).isEmpty();
+            if (isAbandoned) {
+                folder.putIfAbsent(MANIFEST, ABANDONED);
+                isAbandoned = isAbandoned(number);
+            }
+        }
+        if (isAbandoned && folder.list(EXPIRED).isEmpty()) {
             folder.below(DATA).clear();
         }
         folder.delete(UNFINISHED);
@@ -375,7 +384,7 @@ final class BackupPlace {
 
     /** Returns whether a number holds the committed backup with this id. */
     boolean isCommitted(int number, UUID id) throws IOException {
-        return listCurrent().getOrDefault(number, Set.of()).contains(MANIFEST)
+        return !folder(number).list(MANIFEST).isEmpty()
                 && !isAbandoned(number)
                 && read(number).manifest().id().equals(id);
     }

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -44,9 +45,46 @@ final class BackupRestore {
         this.report = report;
     }
 
-    /** Checks the cluster and changes nothing. Returns the steps that earlier runs have left, in their order. */
+    /**
+     * Holds the backup, checks the cluster and changes nothing there. Returns the steps that earlier runs have left, in their order. The hold
+     * outlasts a failure after the first change, because the restore must then be repeated.
+     */
     List<Step> plan() {
         List<SavedShard> chosen = chosen(backup, scope.shards());
+        BackupHold hold = BackupHold.ofRestore(
+                backup.place(),
+                backup.number(),
+                admin.cluster().orElseThrow(),
+                chosen.stream().map(SavedShard::name).toList());
+        Runnable giveUp = take(hold) ? () -> {} : hold::release;
+        List<Step> steps;
+        try {
+            steps = stepsFor(chosen, giveUp);
+        } catch (AdminException | BackupException e) {
+            if (!(e instanceof AdminException failure && Attempts.mayPass(failure))) {
+                giveUp.run();
+            }
+            throw e;
+        }
+        steps.add(hold::release);
+        return steps;
+    }
+
+    /** Returns whether an earlier attempt had the hold. */
+    private boolean take(BackupHold hold) {
+        try {
+            return hold.take(System.currentTimeMillis(), BackupHold.OF_RESTORE, why -> {
+                if (backup.manifest().scheduled()) {
+                    report.warn("backup " + backup.number()
+                            + " may expire during the restore, because the place takes no note: " + why);
+                }
+            });
+        } catch (IOException e) {
+            throw refusal(e);
+        }
+    }
+
+    private List<Step> stepsFor(List<SavedShard> chosen, Runnable giveUp) {
         UUID id = backup.manifest().id();
         Map<ShardId, Mark> marks = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
                 .filter(mark -> mark.backup().equals(id))
@@ -70,7 +108,7 @@ final class BackupRestore {
             }
         }
         List<Step> steps = new ArrayList<>();
-        steps.add(() -> verify(shards));
+        steps.add(() -> verify(shards, giveUp));
         if (shards.stream()
                 .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
             steps.add(() -> target.nodes().forEach(this::checkNode)); // Placement could choose any of them.
@@ -79,6 +117,8 @@ final class BackupRestore {
             steps.add(() -> settings.restoreZones(target.nodes()));
         }
         steps.add(() -> restoreLineage(existing.keySet()));
+        steps.add(() ->
+                settings.noteSchedule(backup.place().toString(), scope.shards().isEmpty() && !scope.independent()));
         steps.addAll(stateSteps(shards));
         if (withSettings) {
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
@@ -90,7 +130,15 @@ final class BackupRestore {
             steps.add(shard::configure);
             steps.add(() -> shard.finish(scope.files()));
         }
+        if (!backup.manifest().cluster().equals(admin.cluster().orElseThrow())) {
+            steps.add(this::warnOfOriginal);
+        }
         return steps;
+    }
+
+    private void warnOfOriginal() {
+        report.warn("the backup is of another cluster, " + backup.manifest().cluster()
+                + ", which this restore does not stop; if that cluster still runs, it takes writes too");
     }
 
     /** Returns the outcome, which includes the shards that an earlier run has restored. */
@@ -105,7 +153,9 @@ final class BackupRestore {
         for (ShardId shard : wanted) {
             if (!names.contains(shard)) {
                 throw new BackupException(
-                        BackupException.Reason.NOT_FOUND, "the backup has no shard " + shard + ", only " + names);
+                        BackupException.Reason.NOT_FOUND,
+                        "the backup has no shard " + shard + ", only " + names
+                                + "; 'quorate backup list' shows the earlier backups");
             }
         }
         return all.stream()
@@ -136,7 +186,7 @@ final class BackupRestore {
         }
     }
 
-    private void verify(List<RestoredShard> shards) {
+    private void verify(List<RestoredShard> shards, Runnable giveUp) {
         try {
             backup.verify(
                     shards.stream()
@@ -145,6 +195,9 @@ final class BackupRestore {
                             .toList(),
                     report);
         } catch (IOException e) {
+            if (!BackupSteps.isInterrupt(e)) {
+                giveUp.run();
+            }
             throw refusal(e);
         }
     }

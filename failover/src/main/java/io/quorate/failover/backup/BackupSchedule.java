@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param place an absolute directory that the nodes share, or {@code s3://bucket/prefix}; the nodes' {@link BackupSettings} must allow it
  * @param every the time between the starts of two backups, from 1 s to 366 days
- * @param keep how many scheduled backups stay, from 1 to 10,000; the newest complete one always stays
+ * @param keep how many scheduled backups stay, from 1 to 10,000; others stay while they are in use, or no later one has all their writes
  */
 public record BackupSchedule(String place, Duration every, int keep) {
     /** The period of the command and of HTTP, unless the caller names one. */
@@ -16,7 +16,7 @@ public record BackupSchedule(String place, Duration every, int keep) {
     /** The same for {@code keep}. */
     public static final int DEFAULT_KEEP = 24;
 
-    private static final int MAX_KEEP = 10_000;
+    static final int MAX_KEEP = 10_000;
 
     public BackupSchedule {
         if (place.isBlank()) {

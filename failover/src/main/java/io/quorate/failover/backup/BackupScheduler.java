@@ -28,6 +28,10 @@ public final class BackupScheduler implements AutoCloseable {
         return module.status();
     }
 
+    ScheduleModule module() {
+        return module;
+    }
+
     /** Interrupts a running backup, and does not wait for it. A second call does nothing. */
     @Override
     public void close() {

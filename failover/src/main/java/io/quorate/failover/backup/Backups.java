@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Creates, lists, verifies and restores the backups of one cluster at one place.
+ * Creates, lists, verifies, restores and deletes the backups of one cluster at one place.
  *
  * <pre>{@code
  * Backups backups = Backups.in(Path.of("/mnt/backups"));
@@ -67,28 +67,44 @@ public final class Backups {
         }
     }
 
-    /** Returns the finished backups, the oldest first. The listener is warned of each one whose manifest is unusable. */
+    /** Returns the finished backups, the oldest first. The listener is warned of each one that is damaged, or whose manifest is unusable. */
     public List<BackupInfo> list() {
+        return inspect().stream().map(BackupCondition::backup).toList();
+    }
+
+    /** As {@link #list}, with what is known of each backup. It looks whether the objects are there, but reads only the manifests. */
+    public List<BackupCondition> inspect() {
         try {
-            return place(new BackupReport(listener)).finished().stream()
-                    .map(backup -> backup.info(backup.manifest().shards()))
-                    .toList();
+            return place(report()).inspect(System.currentTimeMillis());
         } catch (IOException e) {
             throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
         }
     }
 
     /**
-     * Reads a whole backup, and fails if anything is missing or damaged.
+     * Reads a whole backup, and fails if anything is missing or damaged. It notes the result in the place, if it may write there.
      *
      * @param number empty for the newest finished backup
      */
     public BackupResult verify(Optional<Integer> number) {
-        BackupReport report = new BackupReport(listener);
+        BackupReport report = report();
         try {
-            StoredBackup backup = place(report).open(number);
-            backup.verify(backup.manifest().shards(), report);
+            StoredBackup backup = BackupCheck.run(place(report), number, report, System::currentTimeMillis);
             return report.result(backup, backup.manifest().shards());
+        } catch (IOException e) {
+            throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
+        }
+    }
+
+    /**
+     * Deletes backups, except for the objects that other backups share. It may run beside a schedule.
+     *
+     * @param force whether to delete a backup that is in use or unfinished, and to end a scheduled run that is under way
+     */
+    public void delete(List<Integer> numbers, boolean force) {
+        BackupReport report = report();
+        try {
+            BackupDeletion.run(place(report), numbers, force, report, System.currentTimeMillis());
         } catch (IOException e) {
             throw new BackupException(Reason.FAILED, BackupException.describe(e), e);
         }

@@ -39,6 +39,16 @@ public final class ClusterPlaces {
         return onLeader(PlaceOps.LIST, new PlaceOps.Place(place)).backups();
     }
 
+    public List<BackupCondition> inspect(String place) {
+        return onLeader(PlaceOps.LIST, new PlaceOps.Place(place)).joined();
+    }
+
+    /** As {@link Backups#delete}. Returns its warnings. */
+    public List<String> delete(String place, List<Integer> numbers, boolean force) {
+        return onLeader(PlaceOps.DELETE, new PlaceOps.Deletion(place, numbers, force))
+                .warnings();
+    }
+
     /** Lets the metadata leader write the marker of a new backup, and starts that. */
     public OperationStatus startBackup(String place, Function<BackupKind.Arguments, OperationStatus> start) {
         BackupKind.Arguments arguments = new BackupKind.Arguments(place, UUID.randomUUID());

@@ -5,6 +5,7 @@ import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
@@ -73,6 +74,42 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
                 report.warn("route " + name + " was changed or ended in this cluster, and stays so");
             }
         });
+    }
+
+    /**
+     * A schedule is not restored into another cluster, because its place belongs to the original, which may still run.
+     *
+     * @param replacesOriginal whether the status reports the missing schedule until the operator sets or removes one
+     */
+    void noteSchedule(String place, boolean replacesOriginal) {
+        // A scheduled backup of release 0.4 does not have the values of its schedule.
+        ScheduleOps.Wanted assumed = new ScheduleOps.Wanted(
+                new ScheduleOps.Marker(manifest.id(), place),
+                BackupSchedule.DEFAULT_EVERY.toMillis(),
+                BackupSchedule.DEFAULT_KEEP);
+        Optional<ScheduleDeclaration> original = manifest.schedule()
+                .or(() -> Optional.of(new ScheduleDeclaration(manifest.startedMillis(), Optional.of(assumed)))
+                        .filter(any -> manifest.scheduled()));
+        if (original.isEmpty() || manifest.cluster().equals(admin.cluster().orElseThrow())) {
+            return;
+        }
+        ClusterCalls calls = NodeModules.calls(admin);
+        try {
+            if (calls.onMetadata(ScheduleOps.GET, AdminOperation.EMPTY)
+                    .schedule()
+                    .isPresent()) {
+                return;
+            }
+            if (replacesOriginal) {
+                calls.onMetadata(ScheduleOps.LAPSE, original.get());
+            }
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+        }
+        report.warn(
+                "the backup schedule is not restored, so this cluster makes no backups; run 'quorate backup schedule' with a new place");
     }
 
     void restoreFailover() {

@@ -1,75 +1,68 @@
 package io.quorate.failover.backup;
 
-import java.util.Comparator;
-import java.util.HashSet;
+import io.quorate.topology.ShardId;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
- * Decides what a scheduled run deletes after it has committed. Pure.
+ * Decides which scheduled backups expire. One does only if it is not among the newest, nothing reads it, and the backups that stay prove to
+ * have all its writes. Pure.
  *
- * <p>A run builds only on the newest scheduled backup that it sees after its claim. So a plan that keeps the newest backup, and was made
- * while no other scheduled run had a claim, stays safe however late it is carried out.
- *
- * @param expired the backups that no longer count, the oldest first
- * @param abandoned the claims that never became a backup, and can be forgotten
- * @param needed the paths that the kept backups refer to
+ * @param expired the oldest first
+ * @param lastCopies the backups that stay beyond their time, each with the shards that no later backup covers
+ * @param firstKept the oldest of the newest good backups, or 0 while there are fewer than the schedule keeps
  */
-record ExpiryPlan(List<Integer> expired, List<Integer> abandoned, Set<String> needed) {
-    /** What a number of a place stands for. */
-    enum Kind {
-        /** The claim of a scheduled run that may still be committed. */
-        OPEN,
-        ABANDONED,
-        /** A claim or backup of {@code backup create}, or a backup that has lost its manifest. It is left alone. */
-        FOREIGN,
-        COMPLETE,
-        INCOMPLETE,
-        EXPIRED
-    }
-
-    /** @param paths what a scheduled backup that has not expired refers to */
-    record Entry(int number, Kind kind, Set<String> paths) {}
-
-    /**
-     * Keeps the newest scheduled backups, and the newest complete one.
-     *
-     * @param own the backup that the caller has committed before it listed the place
-     */
-    static ExpiryPlan of(List<Entry> place, int own, int keep) {
-        List<Entry> scheduled = place.stream()
-                .filter(entry -> entry.kind() == Kind.COMPLETE || entry.kind() == Kind.INCOMPLETE)
-                .sorted(Comparator.comparingInt(Entry::number).reversed())
-                .toList();
-        boolean isAlone = place.stream()
-                .noneMatch(entry -> entry.kind() == Kind.OPEN || entry.number() > own && entry.kind() != Kind.FOREIGN);
-        if (!isAlone || scheduled.isEmpty() || scheduled.get(0).number() != own) {
-            return new ExpiryPlan(List.of(), List.of(), Set.of());
+record ExpiryPlan(List<Integer> expired, SortedMap<Integer, List<ShardId>> lastCopies, int firstKept) {
+    /** @param backups the scheduled ones of one cluster, the oldest first */
+    static ExpiryPlan of(List<SurveyedBackup> backups, int keep, long nowMillis) {
+        List<Integer> expired = new ArrayList<>();
+        SortedMap<Integer, List<ShardId>> lastCopies = new TreeMap<>();
+        List<SurveyedBackup> good = new ArrayList<>();
+        int damaged = 0;
+        int firstKept = 0;
+        for (int i = backups.size() - 1; i >= 0; i--) {
+            SurveyedBackup backup = backups.get(i);
+            // A damaged backup never pushes out a good one.
+            boolean isRecent = firstKept == 0 && (backup.isGood() || ++damaged <= keep);
+            if (!isRecent) {
+                List<ShardId> uncovered = lastCopies(backup, good);
+                if (!uncovered.isEmpty()) {
+                    lastCopies.put(backup.number(), uncovered);
+                } else if (isReplaced(backup, good)) {
+                    if (!backup.isHeld(nowMillis)) {
+                        expired.add(0, backup.number());
+                    }
+                    continue;
+                }
+            }
+            if (backup.isGood()) {
+                good.add(0, backup);
+                firstKept = good.size() == keep ? backup.number() : firstKept;
+            }
         }
-        Set<Entry> kept = new HashSet<>(scheduled.subList(0, Math.min(keep, scheduled.size())));
-        scheduled.stream()
-                .filter(entry -> entry.kind() == Kind.COMPLETE)
-                .findFirst()
-                .ifPresent(kept::add);
-        int oldestKept = kept.stream().mapToInt(Entry::number).min().orElseThrow();
-        Set<String> needed = new HashSet<>();
-        kept.forEach(entry -> needed.addAll(entry.paths()));
-        return new ExpiryPlan(
-                place.stream()
-                        .filter(entry ->
-                                entry.kind() == Kind.EXPIRED || scheduled.contains(entry) && !kept.contains(entry))
-                        .map(Entry::number)
-                        .sorted()
-                        .toList(),
-                place.stream()
-                        .filter(entry -> entry.kind() == Kind.ABANDONED && entry.number() < oldestKept)
-                        .map(Entry::number)
-                        .toList(),
-                needed);
+        return new ExpiryPlan(expired, lastCopies, firstKept);
     }
 
-    /** @param object a name relative to the place */
-    boolean needs(String object) {
-        return needed.contains(object.substring(0, object.lastIndexOf('/')));
+    /** Returns the shards of which a backup may have writes or files that the cluster has lost. */
+    static List<ShardId> lastCopies(SurveyedBackup backup, List<SurveyedBackup> later) {
+        List<ShardId> uncovered = backup.uncoveredBy(later);
+        return uncovered.isEmpty() && backup.isPinned()
+                ? backup.contents().shards().values().stream()
+                        .filter(shard -> !shard.files().isEmpty())
+                        .map(ShardExtent::name)
+                        .toList()
+                : uncovered;
+    }
+
+    /** A backup gives way only to later ones that are as complete as it is, and that were read back if it was. */
+    private static boolean isReplaced(SurveyedBackup backup, List<SurveyedBackup> later) {
+        List<SurveyedBackup> equals = later.stream()
+                .filter(other -> other.info().isComplete() || !backup.info().isComplete())
+                .filter(other -> other.verification().isPresent()
+                        || backup.verification().isEmpty())
+                .toList();
+        return !equals.isEmpty() && backup.uncoveredBy(equals).isEmpty();
     }
 }

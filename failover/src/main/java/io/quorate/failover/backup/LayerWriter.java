@@ -1,38 +1,58 @@
 package io.quorate.failover.backup;
 
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/**
- * Compares a state with layers in the place, row by row, and uploads the differences as one more layer. It reads those layers to their
- * end, so a new backup never builds on a damaged object.
- */
+/** Compares a state with the digests of earlier layers, row by row, and uploads the differences as one more layer. */
 final class LayerWriter {
     private static final int FIRST_LAYER_OBJECT_BYTES = 4 << 20;
     /** A reader holds one object of each of up to {@link LayeredState#MAX_LAYERS} layers. */
     private static final int OBJECT_BYTES = 512 << 10;
+    /** A digest is the beginning of a value's SHA-256. A shorter value is its own digest. */
+    private static final int DIGEST_BYTES = 12;
 
-    private final List<ObjectRun> base;
+    private final List<ObjectRun> layers = new ArrayList<>();
+    private final List<ObjectRun> digestLayers = new ArrayList<>();
+    private final long sinceMillis;
     private final MergedRows stored;
     private final ObjectRun.Writer changes;
+    private final ObjectRun.Writer digests;
     private final ObjectRun.Writer outlines;
     private final CRC32C checksum = new CRC32C();
+    private final MessageDigest sha256;
     private Optional<StateRow> nextStored;
     private Optional<StateRow> previous = Optional.empty();
+    private Optional<ShippedState.Copy> copy = Optional.empty();
     private long rowBytes;
 
-    LayerWriter(ArchiveStore place, String path, List<ObjectRun> base) throws IOException {
-        this.base = base;
-        this.stored = new MergedRows(place, base);
+    /** @param earlier a state with digests, whose layers must be in the place; empty for a full copy */
+    LayerWriter(ArchiveStore place, String path, Optional<LayeredState> earlier, long startedMillis)
+            throws IOException {
+        earlier.ifPresent(state -> {
+            layers.addAll(state.base());
+            digestLayers.addAll(state.digests().subList(0, layers.size()));
+        });
+        this.sinceMillis =
+                layers.isEmpty() ? startedMillis : earlier.orElseThrow().sinceMillis();
+        this.stored = new MergedRows(place, List.copyOf(digestLayers));
         this.nextStored = stored.next();
         this.changes =
-                new ObjectRun.Writer(place, path + "/rows", base.isEmpty() ? FIRST_LAYER_OBJECT_BYTES : OBJECT_BYTES);
+                new ObjectRun.Writer(place, path + "/rows", layers.isEmpty() ? FIRST_LAYER_OBJECT_BYTES : OBJECT_BYTES);
+        this.digests = new ObjectRun.Writer(place, path + "/digests", OBJECT_BYTES);
         this.outlines = new ObjectRun.Writer(place, path + "/outline", OBJECT_BYTES);
+        try {
+            this.sha256 = MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
     }
 
     void add(ShippedState part) throws IOException {
@@ -43,6 +63,7 @@ final class LayerWriter {
             int fragment = part.appends() ? previous.orElseThrow().fragment() + 1 : 0;
             add(new StateRow(part.range().keyspace(), row.key(), fragment, Optional.of(row.value())));
         }
+        copy = Optional.of(part.copy());
     }
 
     private void add(StateRow row) throws IOException {
@@ -54,17 +75,29 @@ final class LayerWriter {
         while (nextStored.isPresent() && nextStored.get().comparePosition(row) < 0) {
             removeStored();
         }
+        Optional<Bytes> digest = row.value().map(this::digestOf);
         boolean isStored = nextStored.isPresent() && nextStored.get().comparePosition(row) == 0;
-        if (!isStored || !nextStored.get().value().equals(row.value())) {
+        if (!isStored || !nextStored.get().value().equals(digest)) {
             changes.add(row::write);
+            digests.add(new StateRow(row.keyspace(), row.key(), row.fragment(), digest)::write);
         }
         if (isStored) {
             nextStored = stored.next();
         }
     }
 
+    private Bytes digestOf(Bytes value) {
+        if (value.length() < DIGEST_BYTES) {
+            return value;
+        }
+        sha256.update(value.buffer());
+        return Bytes.wrap(sha256.digest(), 0, DIGEST_BYTES);
+    }
+
     private void removeStored() throws IOException {
-        changes.add(nextStored.orElseThrow().removal()::write);
+        StateRow removal = nextStored.orElseThrow().removal();
+        changes.add(removal::write);
+        digests.add(removal::write);
         nextStored = stored.next();
     }
 
@@ -72,11 +105,17 @@ final class LayerWriter {
         while (nextStored.isPresent()) {
             removeStored();
         }
-        List<ObjectRun> layers = new ArrayList<>(base);
         ObjectRun layer = changes.finish();
         if (layer.objects() > 0) {
             layers.add(layer);
+            digestLayers.add(digests.finish());
         }
-        return new LayeredState(layers, outlines.finish(), rowBytes, (int) checksum.getValue());
+        return new LayeredState(
+                layers, outlines.finish(), rowBytes, (int) checksum.getValue(), digestLayers, sinceMillis);
+    }
+
+    /** Returns where the state stands in its log. */
+    ShardExtent.Position position() {
+        return ShardExtent.Position.of(copy.orElseThrow());
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import java.util.List;
 
 /**
@@ -9,8 +10,17 @@ import java.util.List;
  * @param outline of {@link PartOutline}s, which divide the rows into the parts that the node sent
  * @param rowBytes the size of the state's rows
  * @param crc32c of the outlines, keys and values, in the order of the parts
+ * @param digests each layer again, with digests in place of its values, so that the next backup need not read those. A restore does not
+ *     use them. Empty in backups of release 0.4
+ * @param sinceMillis when the backup began that wrote the first layer; 0 in backups of release 0.4
  */
-record LayeredState(List<ObjectRun> layers, ObjectRun outline, long rowBytes, int crc32c) {
+record LayeredState(
+        List<ObjectRun> layers,
+        ObjectRun outline,
+        long rowBytes,
+        int crc32c,
+        @IfSet List<ObjectRun> digests,
+        @IfSet long sinceMillis) {
     /** Bounds the memory of a reader. */
     static final int MAX_LAYERS = 32;
 

@@ -8,9 +8,11 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 
 /** Opens places on a node. Each use checks the node's own settings, whatever the metadata says. Thread-safe. */
 final class NodePlaces {
@@ -92,11 +94,30 @@ final class NodePlaces {
     }
 
     private BackupPlace open(String place, BackupReport report) throws IOException {
+        return new BackupPlace(allowed(place), settings.key(), report);
+    }
+
+    /** Returns a store that opens the place at its first call. */
+    WatchedStore watch(String place) {
+        return new WatchedStore(place, () -> {
+            try {
+                return allowed(place);
+            } catch (IllegalArgumentException e) {
+                throw new IOException("node " + node + " cannot back up to " + place + ": " + e.getMessage(), e);
+            }
+        });
+    }
+
+    Optional<Bytes> key() {
+        return settings.key();
+    }
+
+    private ArchiveStore allowed(String place) throws IOException {
         if (!AllowedPlaces.allow(settings.places(), place)) {
             throw new IllegalArgumentException("its 'backupPlaces' allow "
                     + (settings.places().isEmpty() ? "no place" : "only " + String.join(", ", settings.places())));
         }
-        return new BackupPlace(store(place), settings.key(), report);
+        return store(place);
     }
 
     private synchronized ArchiveStore store(String place) {

@@ -13,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.zip.CRC32C;
 
 /**
  * A sequence of items in the objects {@code PATH/0}, {@code PATH/1} and so on. No item spans two objects.
@@ -27,15 +28,29 @@ import java.util.function.Function;
  *
  * @param path relative to the place, because later backups refer to it
  * @param sizeBytes of the items before they were compressed
+ * @param crc32c of those items, which shows that each object is the one that was written under its name; empty in backups of release 0.4
  */
-record ObjectRun(String path, int objects, long sizeBytes) {
+record ObjectRun(String path, int objects, long sizeBytes, Optional<Integer> crc32c) {
     private static final int VERSION = 1;
+
+    ObjectRun(String path, int objects, long sizeBytes) {
+        this(path, objects, sizeBytes, Optional.empty());
+    }
+
+    /** @throws CorruptFormatException if the object is damaged */
+    static Bytes itemsOf(Bytes object) {
+        Decoder in = new Decoder("the object", Decoder.verified("the object", object)).version(VERSION);
+        int compression = in.u8();
+        int length = in.i32();
+        return CompressedBytes.decompress(compression, in.rest(), length);
+    }
 
     /** Writes a run, and holds one object. */
     static final class Writer {
         private final ArchiveStore place;
         private final String path;
         private final int objectBytes;
+        private final CRC32C checksum = new CRC32C();
         private Encoder items = new Encoder();
         private int objects;
         private long sizeBytes;
@@ -61,7 +76,7 @@ record ObjectRun(String path, int objects, long sizeBytes) {
             if (objects > 0 && place.list(path + "/").size() < objects) {
                 throw new IOException(path + " is not in " + place + " any more; is its file system mounted?");
             }
-            return new ObjectRun(path, objects, sizeBytes);
+            return new ObjectRun(path, objects, sizeBytes, Optional.of((int) checksum.getValue()));
         }
 
         private void flush() throws IOException {
@@ -77,6 +92,7 @@ record ObjectRun(String path, int objects, long sizeBytes) {
             if (!place.putIfAbsent(path + "/" + objects, object)) {
                 throw new IOException("another backup writes to " + place + "/" + path);
             }
+            plain.addTo(checksum);
             objects++;
             sizeBytes += plain.length();
             items = new Encoder(plain.length());
@@ -87,6 +103,7 @@ record ObjectRun(String path, int objects, long sizeBytes) {
     static final class Reader {
         private final ArchiveStore place;
         private final ObjectRun run;
+        private final CRC32C checksum = new CRC32C();
         private Decoder items = new Decoder("an empty run", Bytes.EMPTY);
         private int fetched;
 
@@ -103,7 +120,15 @@ record ObjectRun(String path, int objects, long sizeBytes) {
         <T> Optional<T> next(Function<Decoder, T> item) throws IOException {
             try {
                 if (items.remaining() == 0 && fetched < run.objects()) {
-                    items = open(place.get(run.path() + "/" + fetched++));
+                    Bytes content = itemsOf(place.get(run.path() + "/" + fetched++));
+                    content.addTo(checksum);
+                    if (fetched == run.objects()
+                            && run.crc32c()
+                                    .filter(crc -> crc != (int) checksum.getValue())
+                                    .isPresent()) {
+                        throw damaged("it and the objects before it do not add up to what was written");
+                    }
+                    items = new Decoder("the object's content", content);
                 }
                 return items.remaining() == 0 ? Optional.empty() : Optional.of(item.apply(items));
             } catch (NoSuchFileException e) {
@@ -111,13 +136,6 @@ record ObjectRun(String path, int objects, long sizeBytes) {
             } catch (CorruptFormatException e) {
                 throw damaged(e.getMessage());
             }
-        }
-
-        private static Decoder open(Bytes object) {
-            Decoder in = new Decoder("the object", Decoder.verified("the object", object)).version(VERSION);
-            int compression = in.u8();
-            int length = in.i32();
-            return new Decoder("the object's content", CompressedBytes.decompress(compression, in.rest(), length));
         }
 
         private ArchiveDamagedException damaged(String why) {

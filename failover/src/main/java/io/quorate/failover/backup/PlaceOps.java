@@ -2,11 +2,14 @@ package io.quorate.failover.backup;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Effect;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.topology.ShardId;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,6 +38,14 @@ public final class PlaceOps {
     public static final AdminOperation<Place, Listing> LIST =
             read("backup.place.list", Place.class, Listing.class, Access.OPERATOR);
 
+    /** Release 0.4 lacks it. */
+    public static final AdminOperation<Deletion, Deleted> DELETE =
+            AdminOperation.change("backup.place.delete", Deletion.class, Deleted.class);
+
+    public record Deletion(String place, List<Integer> numbers, boolean force) {}
+
+    public record Deleted(List<String> warnings) {}
+
     public record Place(String place) {}
 
     public record Marking(String place, UUID id, boolean present) {}
@@ -53,7 +64,31 @@ public final class PlaceOps {
         }
     }
 
-    public record Listing(List<BackupInfo> backups) {}
+    /** @param conditions one for each backup; release 0.4 sends none */
+    public record Listing(List<BackupInfo> backups, @IfSet List<Condition> conditions) {
+        static Listing of(List<BackupCondition> all) {
+            return new Listing(
+                    all.stream().map(BackupCondition::backup).toList(),
+                    all.stream()
+                            .map(found ->
+                                    new Condition(found.verified(), found.damage(), found.inUse(), found.lastCopyOf()))
+                            .toList());
+        }
+
+        List<BackupCondition> joined() {
+            Condition unknown = new Condition(Optional.empty(), Optional.empty(), false, List.of());
+            List<BackupCondition> all = new ArrayList<>();
+            for (int i = 0; i < backups.size(); i++) {
+                Condition found = i < conditions.size() ? conditions.get(i) : unknown;
+                all.add(new BackupCondition(
+                        backups.get(i), found.verified(), found.damage(), found.inUse(), found.lastCopyOf()));
+            }
+            return all;
+        }
+    }
+
+    public record Condition(
+            Optional<Instant> verified, Optional<String> damage, boolean inUse, List<ShardId> lastCopyOf) {}
 
     private PlaceOps() {}
 }

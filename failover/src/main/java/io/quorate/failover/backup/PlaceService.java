@@ -33,14 +33,21 @@ final class PlaceService {
                         request.place(),
                         silent(),
                         place -> PlaceOps.Found.of(place.open(request.number()), request.shards())));
+        node.serve(PlaceOps.DELETE, request -> {
+            BackupReport report = silent();
+            return places.use(request.place(), report, place -> {
+                // A node's key and credentials serve only its own cluster.
+                PlaceOwner.of(place.root()).ifPresent(owner -> PlaceOwner.require(place.root(), owner, node.cluster()));
+                BackupDeletion.run(place, request.numbers(), request.force(), report, System.currentTimeMillis());
+                return new PlaceOps.Deleted(report.warnings());
+            });
+        });
         node.serve(
                 PlaceOps.LIST,
                 request -> places.use(
                         request.place(),
                         silent(),
-                        place -> new PlaceOps.Listing(place.finished().stream()
-                                .map(backup -> backup.info(backup.manifest().shards()))
-                                .toList())));
+                        place -> PlaceOps.Listing.of(place.inspect(System.currentTimeMillis()))));
     }
 
     static BackupReport silent() {

@@ -4,17 +4,27 @@ import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs a {@link RestoreProcedure}. API: internal. */
 public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
     public static final String NAME = "restore";
+
+    private static final Logger log = LoggerFactory.getLogger(RestoreKind.class);
 
     /**
      * What to restore. The backup is chosen once, so that a successor does not take a newer one.
@@ -97,7 +107,26 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
     public Procedure<Result> open(Arguments arguments, Submission request, Connections connections) {
         return new RestoreProcedure(
                 () -> restore(arguments, connections),
-                new RestoreAbort(NodeModules.calls(connections.here()), arguments.backup(), arguments.shards()));
+                new RestoreAbort(NodeModules.calls(connections.here()), arguments.backup(), arguments.shards()),
+                () -> release(arguments, connections));
+    }
+
+    /** An abort must end even if the place hangs, so it waits only briefly. The hold then ends with its time. */
+    private static void release(Arguments arguments, Connections connections) {
+        ClusterId cluster = connections.here().cluster().orElseThrow();
+        Future<?> release = NodeModules.calls(connections.here())
+                .inBackground(() -> NodePlaces.of(connections).use(arguments.place(), PlaceService.silent(), place -> {
+                    BackupHold.ofRestore(place.root(), arguments.number(), cluster, arguments.shards())
+                            .release();
+                    return place;
+                }));
+        try {
+            release.get(ClusterCalls.STEP.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("backup {} in {} stays on hold", arguments.number(), arguments.place(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     private static BackupRestore restore(Arguments arguments, Connections connections) {

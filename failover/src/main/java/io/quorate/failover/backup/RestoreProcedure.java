@@ -12,11 +12,16 @@ import java.util.function.Supplier;
 final class RestoreProcedure implements Procedure<Result> {
     private final Supplier<BackupRestore> opening;
     private final RestoreAbort abort;
+    private final Runnable release;
     private final Deque<BackupSteps.Step> steps = new ArrayDeque<>();
     private Optional<BackupRestore> restore = Optional.empty();
 
-    /** @param opening reads the manifest; an abort does not call it, and so needs no place */
-    RestoreProcedure(Supplier<BackupRestore> opening, RestoreAbort abort) {
+    /**
+     * @param opening reads the manifest; an abort does not call it, and so needs no place
+     * @param release tries to end the hold on the backup
+     */
+    RestoreProcedure(Supplier<BackupRestore> opening, RestoreAbort abort, Runnable release) {
+        this.release = release;
         this.opening = opening;
         this.abort = abort;
     }
@@ -41,6 +46,10 @@ final class RestoreProcedure implements Procedure<Result> {
 
     @Override
     public NextStep<Result> nextOfAbort(long nowNanos) {
-        return abort.next();
+        NextStep<Result> step = abort.next();
+        if (step instanceof NextStep.Undone<Result>) {
+            release.run();
+        }
+        return step;
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedFile;
+import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -57,7 +58,7 @@ final class SavedFileInput extends InputStream {
         object.addTo(checksum);
         fetchedBytes += object.length();
         if (fetchedBytes >= file.sizeBytes() && (int) checksum.getValue() != file.crc32c()) {
-            throw new IOException("the checksum does not match");
+            throw new ArchiveDamagedException(Integer.toString(next - 1), "the checksum does not match");
         }
         progress.accept(fetchedBytes);
         return object;

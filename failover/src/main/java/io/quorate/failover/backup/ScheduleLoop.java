@@ -1,33 +1,52 @@
 package io.quorate.failover.backup;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts the runs of the schedule while its node leads the metadata shard, and records their outcomes. A run has a thread of its own,
+ * Starts the work of the schedule while its node leads the metadata shard, and records its outcomes. The work has a thread of its own,
  * which never touches the metadata replica and can therefore be interrupted. One thread at a time calls {@link #tick}.
  */
 final class ScheduleLoop {
     private static final Logger log = LoggerFactory.getLogger(ScheduleLoop.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    /** A place that answers no call for this long is reported. */
+    private static final Duration HANG = Duration.ofSeconds(30);
 
-    /** @param outcome the change of the schedule's history */
-    private record Run(UUID schedule, Thread thread, CompletableFuture<UnaryOperator<StoredSchedule>> outcome) {
-        /** A cancelled run has no outcome, so the schedule stays due. */
+    private static final Duration MIN_BETWEEN_CHECKS = Duration.ofSeconds(15);
+    private static final Duration MAX_BETWEEN_CHECKS = Duration.ofMinutes(10);
+    /** The pause after a check is this many times as long as the check, so that a large place is listed less often. */
+    private static final int CHECK_SPACING = 100;
+
+    private static final Duration READ_BURST = Duration.ofSeconds(4);
+
+    /** The work on one schedule, since it was set or this node was elected. */
+    private record Duty(StoredSchedule schedule, WatchedStore store, ScheduleWorker worker) {}
+
+    private record Job(
+            Duty duty,
+            Thread thread,
+            CompletableFuture<ScheduleWorker.Outcome> outcome,
+            long startedNanos,
+            boolean backsUp) {
+        /** A cancelled job has no outcome, so the schedule stays due. */
         void cancel() {
             if (outcome.cancel(false)) {
                 thread.interrupt();
@@ -37,36 +56,67 @@ final class ScheduleLoop {
 
     private final ModuleContext node;
     private final NodePlaces places;
-    /** Empty unless this node leads the metadata shard. */
-    private volatile Optional<StoredSchedule> known = Optional.empty();
+    private final ScheduleCopies copies;
+    private final Consumer<List<KeptBackup>> listener;
+    /** Cancelled jobs that have not ended, by place. One that hangs holds up only its own place. */
+    private final Map<String, Job> cancelled = new ConcurrentHashMap<>();
 
-    private volatile Optional<Run> running = Optional.empty();
+    private volatile ScheduleState known = ScheduleState.NONE;
+    private volatile boolean leads;
+    private volatile List<KeptBackup> backups = List.of();
+    private volatile Optional<Job> running = Optional.empty();
     private volatile boolean closed;
-    private long knownLsn = -1;
+    private Optional<Duty> duty = Optional.empty();
+    private Optional<Position> knownAt = Optional.empty();
+    private volatile long checkDueNanos;
+    private long readSinceNanos = System.nanoTime() - READ_BURST.toNanos();
 
-    ScheduleLoop(ModuleContext node, NodePlaces places) {
+    private record Position(Generation generation, long lsn, boolean leads) {}
+
+    /** @param listener hears each change of {@link #backups} */
+    ScheduleLoop(ModuleContext node, NodePlaces places, ScheduleCopies copies, Consumer<List<KeptBackup>> listener) {
+        this.listener = listener;
         this.node = node;
         this.places = places;
-    }
-
-    static Optional<StoredSchedule> parse(Optional<ObjectNode> document) {
-        return document.map(json -> AdminJson.read(json, StoredSchedule.class));
+        this.copies = copies;
     }
 
     Optional<ScheduleStatus> status() {
-        return known.map(schedule -> schedule.status(System.currentTimeMillis()));
+        return known.schedule().filter(any -> leads).map(schedule -> schedule.status(System.currentTimeMillis()));
+    }
+
+    List<KeptBackup> backups() {
+        return backups;
+    }
+
+    /** The other members of the metadata report an overdue backup too, in case the leader runs no scheduler. */
+    List<ClusterFinding> findings() {
+        ScheduleState state = known;
+        long nowMillis = System.currentTimeMillis();
+        if (!leads) {
+            return state.schedule().flatMap(schedule -> ScheduleFindings.overdue(schedule, nowMillis)).stream()
+                    .toList();
+        }
+        Optional<String> hanging = running.or(() -> state.schedule().map(schedule -> cancelled.get(schedule.place())))
+                .filter(job -> job.duty().store().longestWait().compareTo(HANG) > 0)
+                .map(job -> "it hangs: a call of node " + node.self().node() + " has had no answer for over "
+                        + HANG.toSeconds() + " s");
+        return ScheduleFindings.of(state, hanging, nowMillis);
     }
 
     void tick() {
         try {
             Optional<MetadataShard> led = node.ledMetadata();
             refresh(led);
-            running.ifPresent(run -> follow(run, led));
-            if (running.isEmpty() && known.filter(ScheduleLoop::isDue).isPresent()) {
+            running.ifPresent(job -> follow(job, led));
+            cancelled.values().removeIf(job -> !job.thread().isAlive());
+            copies.spread(led, known);
+            if (running.isEmpty() && duty.filter(this::isDue).isPresent()) {
                 // Only a leader that is not deposed can read this.
-                parse(led.orElseThrow().get(StoredSchedule.KEY))
-                        .filter(ScheduleLoop::isDue)
-                        .ifPresent(this::start);
+                ScheduleState state = ScheduleDocuments.read(led.orElseThrow());
+                if (state.has(duty.get().schedule().wanted())) {
+                    start(duty.get(), state);
+                }
             }
         } catch (AdminException e) {
             log.debug(
@@ -76,88 +126,153 @@ final class ScheduleLoop {
         }
     }
 
-    private static boolean isDue(StoredSchedule schedule) {
-        return schedule.isDue(System.currentTimeMillis());
+    private boolean isDue(Duty present) {
+        return !cancelled.containsKey(present.schedule().place())
+                && (System.nanoTime() - checkDueNanos >= 0
+                        || known.schedule().orElseThrow().isDue(System.currentTimeMillis()));
     }
 
     /** Reads the local replica, and only after it has changed. */
     private void refresh(Optional<MetadataShard> led) {
-        long lsn = led.map(MetadataShard::appliedLsn).orElse(-1L);
-        if (lsn != knownLsn) {
-            known = parse(led.flatMap(leading -> node.shards().find(MetadataShard.ID))
-                    .flatMap(replica -> MetadataShard.local(replica).get(StoredSchedule.KEY)));
-            knownLsn = lsn;
+        Optional<MetadataShard> local = node.shards().find(MetadataShard.ID).map(MetadataShard::local);
+        Optional<Position> now =
+                local.map(replica -> new Position(replica.generation(), replica.appliedLsn(), led.isPresent()));
+        leads = led.isPresent();
+        if (!leads) {
+            end();
+        }
+        if (!now.equals(knownAt)) {
+            known = local.map(ScheduleDocuments::read).orElse(ScheduleState.NONE);
+            knownAt = now;
+        }
+        if (duty.filter(present -> !known.has(present.schedule().wanted())).isPresent()) {
+            end();
+        }
+        if (leads && duty.isEmpty()) {
+            duty = known.schedule().map(this::dutyFor);
+            checkDueNanos = System.nanoTime();
         }
     }
 
-    private void follow(Run run, Optional<MetadataShard> led) {
-        boolean isWanted =
-                known.filter(schedule -> schedule.id().equals(run.schedule())).isPresent();
-        if (!isWanted) {
-            run.cancel();
+    private Duty dutyFor(StoredSchedule schedule) {
+        WatchedStore store = places.watch(schedule.place());
+        return new Duty(schedule, store, new ScheduleWorker(node.self().node().value(), store, places.key()));
+    }
+
+    private void end() {
+        running.ifPresent(job -> {
+            job.cancel();
+            cancelled.put(job.duty().schedule().place(), job);
+        });
+        running = Optional.empty();
+        duty = Optional.empty();
+        show(List.of());
+    }
+
+    private void show(List<KeptBackup> found) {
+        if (!found.equals(backups)) {
+            backups = found;
+            listener.accept(found);
         }
-        if (run.thread().isAlive()) {
+    }
+
+    private void follow(Job job, Optional<MetadataShard> led) {
+        if (!job.outcome().isDone() || job.outcome().isCancelled()) {
             return;
         }
-        if (isWanted && !run.outcome().isCancelled()) {
-            MetadataShard metadata = led.orElseThrow();
-            Optional<ObjectNode> stored = metadata.get(StoredSchedule.KEY);
-            parse(stored)
-                    .filter(schedule -> schedule.id().equals(run.schedule()))
-                    .map(run.outcome().join())
-                    .ifPresent(
-                            next -> metadata.replace(StoredSchedule.KEY, stored, Optional.of(AdminJson.write(next))));
-            refresh(led);
-        }
+        ScheduleWorker.Outcome outcome = job.outcome().join();
+        outcome.upkeep().ifPresent(found -> show(KeptBackup.of(found.backups())));
+        ScheduleDocuments.change(
+                led.orElseThrow(),
+                state -> state.has(job.duty().schedule().wanted())
+                        ? outcome.change().apply(state)
+                        : state);
         running = Optional.empty();
+        refresh(led);
     }
 
-    private void start(StoredSchedule schedule) {
-        CompletableFuture<UnaryOperator<StoredSchedule>> outcome = new CompletableFuture<>();
+    private void start(Duty present, ScheduleState state) {
+        long nowNanos = System.nanoTime();
+        long readBytes = ReadBack.BYTES_PER_SECOND
+                * Math.min(READ_BURST.toMillis(), (nowNanos - readSinceNanos) / 1_000_000)
+                / 1000;
+        readSinceNanos = nowNanos;
+        CompletableFuture<ScheduleWorker.Outcome> outcome = new CompletableFuture<>();
         Thread thread = node.threads().task(node.self().node() + "-backup", Stop.FINISH, () -> {
-            try {
-                outcome.complete(run(schedule));
+            try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {
+                outcome.complete(present.worker().work(new OwnCluster(admin), state, readBytes));
             } finally {
-                outcome.complete(failure("the run ended with an error; see the log of node "
-                        + node.self().node()));
+                outcome.complete(crashed());
             }
         });
-        Run run = new Run(schedule.id(), thread, outcome);
+        Job job = new Job(
+                present,
+                thread,
+                outcome,
+                nowNanos,
+                state.schedule().orElseThrow().isDue(System.currentTimeMillis()));
+        checkDueNanos = nowNanos + MIN_BETWEEN_CHECKS.toNanos();
+        outcome.thenAccept(done -> checkDueNanos = nextCheckNanos(job, done));
         thread.start();
-        running = Optional.of(run);
+        running = Optional.of(job);
         if (closed) {
-            run.cancel();
+            job.cancel();
         }
     }
 
-    private UnaryOperator<StoredSchedule> run(StoredSchedule schedule) {
-        try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {
-            BackupResult result = ScheduledRun.run(admin, places, schedule);
-            BackupInfo backup = result.backup();
-            log.info("[{}] backup {} is written to {}", node.self().node(), backup.number(), schedule.place());
-            result.warnings()
-                    .forEach(text -> log.warn("[{}] backup {}: {}", node.self().node(), backup.number(), text));
-            return stored -> stored.succeeded(
-                    backup.number(), backup.started().toEpochMilli(), backup.isComplete(), result.warnings());
-        } catch (IOException e) {
-            return logged(BackupException.describe(e));
-        } catch (AdminException | BackupException e) {
-            return logged(e.getMessage());
+    private static long nextCheckNanos(Job job, ScheduleWorker.Outcome outcome) {
+        long nowNanos = System.nanoTime();
+        if (outcome.upkeep().filter(PlaceUpkeep.Outcome::isBehind).isPresent()) {
+            return job.startedNanos() + READ_BURST.toNanos();
         }
+        boolean isClean = outcome.upkeep()
+                .filter(found -> found.report().damaged().isEmpty())
+                .isPresent();
+        long spacedNanos = job.backsUp() || !isClean ? 0 : CHECK_SPACING * (nowNanos - job.startedNanos());
+        return nowNanos + Math.max(MIN_BETWEEN_CHECKS.toNanos(), Math.min(MAX_BETWEEN_CHECKS.toNanos(), spacedNanos));
     }
 
-    private UnaryOperator<StoredSchedule> logged(String why) {
-        log.warn("[{}] the scheduled backup did not finish: {}", node.self().node(), why);
-        return failure(why);
-    }
-
-    private static UnaryOperator<StoredSchedule> failure(String why) {
+    private ScheduleWorker.Outcome crashed() {
         long nowMillis = System.currentTimeMillis();
-        return stored -> stored.failed(nowMillis, why);
+        String why = "the run ended with an error; see the log of node "
+                + node.self().node();
+        return new ScheduleWorker.Outcome(
+                state -> state.withSchedule(stored -> stored.failed(nowMillis, why))
+                        .withPlace(place -> place.failing(Optional.of(why), place.unwritable())),
+                Optional.empty());
+    }
+
+    private final class OwnCluster implements ScheduledRun.Cluster {
+        private final ClusterAdmin admin;
+
+        OwnCluster(ClusterAdmin admin) {
+            this.admin = admin;
+        }
+
+        @Override
+        public ClusterId id() {
+            return node.cluster();
+        }
+
+        @Override
+        public long nowMillis() {
+            return System.currentTimeMillis();
+        }
+
+        @Override
+        public BackupManifest copy(BackupPlace place, int number, BackupBase base, BackupReport report)
+                throws IOException {
+            return new BackupCreation(admin, place, report, true).copy(number, base);
+        }
+
+        @Override
+        public ScheduleOps.Permit confirm(ScheduleOps.Confirm seen) {
+            return NodeModules.calls(admin).call(node.address(), ScheduleOps.CONFIRM, seen, TIMEOUT);
+        }
     }
 
     void close() {
         closed = true;
-        running.ifPresent(Run::cancel);
+        running.ifPresent(Job::cancel);
     }
 }

@@ -2,29 +2,28 @@ package io.quorate.failover.backup;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.backup.ScheduleOps.Current;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
-import java.time.Duration;
-import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.function.UnaryOperator;
+import java.util.function.Consumer;
 
-/** Serves the {@link ScheduleOps} and {@link PlaceOps}, drives the {@link ScheduleLoop} from the node's timer, and reports an overdue backup. */
+/** Serves the {@link ScheduleOps} and {@link PlaceOps}, drives the {@link ScheduleLoop} from the node's timer, and reports its findings. */
 final class ScheduleModule implements NodeModule {
     private static final long TICK_MILLIS = 500;
-    private static final int MAX_CONFLICTS = 5;
-
     private final BackupSettings settings;
     private volatile Optional<ScheduleLoop> loop = Optional.empty();
+    private volatile Consumer<List<KeptBackup>> listener = found -> {};
     private Optional<Future<?>> ticks = Optional.empty();
 
     ScheduleModule(BackupSettings settings) {
@@ -33,6 +32,19 @@ final class ScheduleModule implements NodeModule {
 
     Optional<ScheduleStatus> status() {
         return loop.flatMap(ScheduleLoop::status);
+    }
+
+    void onBackups(Consumer<List<KeptBackup>> hearer) {
+        listener = hearer;
+        hearer.accept(backups());
+    }
+
+    private List<KeptBackup> backups() {
+        return loop.map(ScheduleLoop::backups).orElse(List.of());
+    }
+
+    List<ClusterFinding> findings() {
+        return loop.map(ScheduleLoop::findings).orElse(List.of());
     }
 
     @Override
@@ -51,17 +63,20 @@ final class ScheduleModule implements NodeModule {
         });
         node.serve(ScheduleOps.SET, wanted -> set(node.requireLedMetadata(), places, wanted));
         node.serve(ScheduleOps.REMOVE, request -> {
-            change(node.requireLedMetadata(), old -> Optional.empty());
+            ScheduleDocuments.change(
+                    node.requireLedMetadata(), state -> state.declare(Optional.empty(), System.currentTimeMillis()));
             return EMPTY;
         });
-        node.serve(
-                ScheduleOps.GET,
-                request -> new Current(
-                        ScheduleLoop.parse(node.requireLedMetadata().get(StoredSchedule.KEY)),
-                        System.currentTimeMillis()));
-        node.addFindingsToStatus(() -> status().filter(ScheduleStatus::overdue).map(ScheduleModule::finding).stream()
-                .toList());
-        ScheduleLoop started = new ScheduleLoop(node, places);
+        node.serve(ScheduleOps.GET, request -> current(ScheduleDocuments.read(node.requireLedMetadata())));
+        node.serve(ScheduleOps.CONFIRM, seen -> confirm(node.requireLedMetadata(), seen));
+        node.serve(ScheduleOps.LAPSE, original -> {
+            ScheduleDocuments.change(node.requireLedMetadata(), state -> state.lapse(checked(original)));
+            return EMPTY;
+        });
+        ScheduleCopies copies = new ScheduleCopies(node);
+        node.serve(ScheduleOps.KEEP, offered -> copies.keep(checked(offered)));
+        node.addFindingsToStatus(this::findings);
+        ScheduleLoop started = new ScheduleLoop(node, places, copies, found -> listener.accept(found));
         loop = Optional.of(started);
         ticks = Optional.of(PeriodicWork.handOff(
                 node.shards().executors().scheduler(),
@@ -83,57 +98,36 @@ final class ScheduleModule implements NodeModule {
         }
     }
 
-    private static Current set(MetadataShard metadata, NodePlaces places, ScheduleOps.Wanted wanted) {
+    private Current set(MetadataShard metadata, NodePlaces places, ScheduleOps.Wanted wanted) {
         checkLevel(metadata);
-        BackupSchedule schedule;
+        checked(new ScheduleDeclaration(0, Optional.of(wanted)));
+        places.open(wanted.marker(), new BackupReport(BackupListener.NONE));
+        return current(ScheduleDocuments.change(
+                metadata, state -> state.declare(Optional.of(wanted), System.currentTimeMillis())));
+    }
+
+    private static ScheduleDeclaration checked(ScheduleDeclaration declaration) {
         try {
-            schedule =
-                    new BackupSchedule(wanted.marker().place(), Duration.ofMillis(wanted.everyMillis()), wanted.keep());
+            declaration.wanted().ifPresent(ScheduleOps.Wanted::schedule);
+            return declaration;
         } catch (IllegalArgumentException e) {
             throw new AdminException("INVALID", e.getMessage(), e);
         }
-        places.open(wanted.marker(), new BackupReport(BackupListener.NONE));
-        long nowMillis = System.currentTimeMillis();
+    }
+
+    private Current current(ScheduleState state) {
         return new Current(
-                change(
-                        metadata,
-                        old -> Optional.of(
-                                StoredSchedule.replacing(old, wanted.marker().id(), schedule, nowMillis))),
-                nowMillis);
+                state.schedule(), System.currentTimeMillis(), state.declaration(), state.lapsed(), backups());
     }
 
-    /** The end of a run may change the document at the same time. */
-    private static Optional<StoredSchedule> change(
-            MetadataShard metadata, UnaryOperator<Optional<StoredSchedule>> how) {
-        for (int attempt = 1; ; attempt++) {
-            Optional<ObjectNode> stored = metadata.get(StoredSchedule.KEY);
-            Optional<StoredSchedule> next = how.apply(ScheduleLoop.parse(stored));
-            try {
-                if (stored.isPresent() || next.isPresent()) {
-                    metadata.replace(StoredSchedule.KEY, stored, next.map(AdminJson::write));
-                }
-                return next;
-            } catch (AdminException e) {
-                if (!e.error().equals("CONFLICT") || attempt == MAX_CONFLICTS) {
-                    throw e;
-                }
-            }
-        }
-    }
-
-    private static ClusterFinding finding(ScheduleStatus status) {
-        String since = status.lastComplete()
-                .map(time -> "since " + time.truncatedTo(ChronoUnit.SECONDS))
-                .orElse("yet");
-        return new ClusterFinding(
-                ClusterFinding.Code.BACKUP_OVERDUE,
-                "",
-                "",
-                "the schedule has made no complete backup to "
-                        + status.schedule().place() + " " + since
-                        + (status.problems().isEmpty()
-                                ? ""
-                                : ": " + status.problems().get(0)));
+    private static ScheduleOps.Permit confirm(MetadataShard metadata, ScheduleOps.Confirm seen) {
+        seen.declared().ifPresent(ScheduleModule::checked);
+        return ScheduleDocuments.change(metadata, state -> state.reconcile(seen, System.currentTimeMillis()))
+                .permit(
+                        seen.schedule(),
+                        metadata.list(LossOps.PREFIX).values().stream()
+                                .map(json -> AdminJson.read(json, PossibleLoss.class))
+                                .toList());
     }
 
     @Override

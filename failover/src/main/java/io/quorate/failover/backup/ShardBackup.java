@@ -17,6 +17,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveDamagedException;
+import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -30,16 +31,15 @@ import io.quorate.wal.stripe.UserFiles;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Copies one shard's state, and then its striped files, to a path of a backup. */
 final class ShardBackup {
@@ -52,11 +52,10 @@ final class ShardBackup {
     private final String path;
     private final BackupReport report;
     private final boolean layered;
-    private final Optional<SavedShard> earlier;
+    private final BackupBase base;
 
     /**
      * @param layered whether the backup is a scheduled one
-     * @param earlier the shard in the previous scheduled backup, whose data this copy shares as far as it is intact
      */
     ShardBackup(
             ClusterAdmin admin,
@@ -64,9 +63,9 @@ final class ShardBackup {
             String path,
             BackupReport report,
             boolean layered,
-            Optional<SavedShard> earlier) {
+            BackupBase base) {
         this.layered = layered;
-        this.earlier = earlier;
+        this.base = base;
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
@@ -83,8 +82,7 @@ final class ShardBackup {
         ReplicaStatus status = calls.awaitReadyLeader(name, calls.deadline());
         ShardDescriptor shard = status.descriptor().orElseThrow().withPeers(status.peers());
         if (status.isMultiMaster()) {
-            Optional<SavedState> state = copyState(shard, () -> completeReplica(shard));
-            return new SavedShard(shard, false, state, List.of(), Optional.empty(), List.of());
+            return new SavedShard(shard, false, copyGossipState(shard), List.of(), Optional.empty(), List.of());
         }
         Optional<SavedState> state =
                 copyState(shard, () -> calls.locateLeader(shard).address());
@@ -103,17 +101,13 @@ final class ShardBackup {
         if (!layered) {
             return copyArchive(shard, source);
         }
-        List<ObjectRun> base = earlier.flatMap(SavedShard::state)
-                .flatMap(SavedState::layered)
-                .map(LayeredState::base)
-                .orElse(List.of());
         try {
             return copyLayer(shard.shard(), source, base);
         } catch (ArchiveDamagedException e) {
             report.warn("an earlier backup of shard " + shard.shard() + " is damaged, so this one is a full copy: "
                     + e.getMessage());
             backup.below(path).clear();
-            return copyLayer(shard.shard(), source, List.of());
+            return copyLayer(shard.shard(), source, BackupBase.none(base.startedMillis()));
         }
     }
 
@@ -122,16 +116,17 @@ final class ShardBackup {
                 calls.deadline(), "a copy of shard " + shard, () -> StateDownload.begin(calls, shard, source.get()));
     }
 
-    private Optional<SavedState> copyLayer(ShardId shard, Supplier<String> source, List<ObjectRun> base)
+    private Optional<SavedState> copyLayer(ShardId shard, Supplier<String> source, BackupBase earlier)
             throws IOException {
-        LayerWriter layer = new LayerWriter(backup.content(), path, base);
+        LayerWriter layer = earlier.writer(backup.content(), path, shard);
         Optional<StateDownload> download = download(shard, source);
         if (download.isEmpty()) {
             return Optional.empty();
         }
         try (StateDownload state = download.get()) {
             long sizeBytes = state.writeTo(layer, report.bytes("copied"));
-            return Optional.of(new SavedState(path, "", sizeBytes, Optional.of(layer.finish())));
+            return Optional.of(
+                    new SavedState(path, "", sizeBytes, Optional.of(layer.finish()), 0, Optional.of(layer.position())));
         }
     }
 
@@ -144,12 +139,37 @@ final class ShardBackup {
         }
         try (StateDownload state = download.get()) {
             long sizeBytes = state.writeTo(archive, report.bytes("copied"));
-            return Optional.of(new SavedState(statePath, archive.manifest().identity(), sizeBytes, Optional.empty()));
+            int objects = 1
+                    + archive.manifest().pieces().stream()
+                            .mapToInt(ArchivePiece::objects)
+                            .sum();
+            return Optional.of(new SavedState(
+                    statePath, archive.manifest().identity(), sizeBytes, Optional.empty(), objects, Optional.empty()));
         }
     }
 
-    /** Returns the address of a gossip replica, once that has all writes that the others have now. */
-    private String completeReplica(ShardDescriptor shard) {
+    /** A gossip replica, and writes that it has. */
+    private record Source(Peer peer, VersionVector writes) {}
+
+    private Optional<SavedState> copyGossipState(ShardDescriptor shard) throws IOException {
+        AtomicReference<Source> used = new AtomicReference<>();
+        Optional<SavedState> state = copyState(shard, () -> {
+            used.set(completeReplica(shard));
+            return used.get().peer().address();
+        });
+        if (!layered) {
+            return state;
+        }
+        VersionVector after = calls.eventually(
+                calls.deadline(),
+                "the writes of shard " + shard.shard(),
+                () -> applied(shard.shard(), used.get().peer(), VersionVector.EMPTY));
+        return state.map(
+                saved -> saved.at(ShardExtent.Position.between(used.get().writes(), after)));
+    }
+
+    /** Returns a gossip replica, once that has all writes that the others have now. */
+    private Source completeReplica(ShardDescriptor shard) {
         Map<Peer, VersionVector> vectors = new HashMap<>();
         List<String> silent = new ArrayList<>();
         for (Peer peer : shard.peers()) {
@@ -167,7 +187,7 @@ final class ShardBackup {
         calls.eventually(
                 calls.deadline(), "the writes of shard " + shard.shard(), () -> applied(shard.shard(), furthest, all));
         silent.forEach(why -> report.lacks("the backup lacks any writes that reached only " + why));
-        return furthest.address();
+        return new Source(furthest, all);
     }
 
     private VersionVector applied(ShardId shard, Peer peer, VersionVector atLeast) {
@@ -186,11 +206,7 @@ final class ShardBackup {
 
     private List<SavedFile> copyFiles(ShardDescriptor descriptor, List<String> names) throws IOException {
         ShardId shard = descriptor.shard();
-        // A version identifies a file's content only within one consensus group.
-        Map<String, SavedFile> known =
-                earlier.filter(saved -> saved.descriptor().groupId().equals(descriptor.groupId())).stream()
-                        .flatMap(saved -> saved.files().stream())
-                        .collect(Collectors.toMap(SavedFile::name, file -> file));
+        Map<String, SavedFile> known = base.filesOf(descriptor);
         List<SavedFile> files = new ArrayList<>();
         if (!names.isEmpty()) {
             try (ClusterObjects objects = admin.objects(shard)) {
@@ -208,7 +224,7 @@ final class ShardBackup {
     private Optional<SavedFile> copyNewest(StripedStore store, String name, Optional<SavedFile> known)
             throws IOException {
         Optional<StripedObject> file = store.find(name);
-        if (file.isPresent() && known.isPresent() && isIntactCopy(known.get(), file.get())) {
+        if (file.isPresent() && known.isPresent() && isCopy(known.get(), file.get())) {
             return known;
         }
         while (file.isPresent()) {
@@ -225,26 +241,16 @@ final class ShardBackup {
         return Optional.empty();
     }
 
-    private boolean isIntactCopy(SavedFile saved, StripedObject file) {
-        if (!saved.path().endsWith(folderOf(file)) || !saved.equals(savedAt(saved.path(), file))) {
-            return false;
-        }
-        try (InputStream content =
-                new SavedFileInput(backup.below(saved.path()).content(), saved, report.bytes("checked"))) {
-            content.transferTo(OutputStream.nullOutputStream());
-            return true;
-        } catch (IOException e) {
-            report.warn("an earlier backup cannot be read, so this one copies the file again: " + e.getMessage());
-            return false;
-        }
+    private static boolean isCopy(SavedFile saved, StripedObject file) {
+        return saved.path().endsWith(folderOf(file)) && saved.equals(savedAt(saved.path(), file, saved.sinceMillis()));
     }
 
     private static String folderOf(StripedObject file) {
         return "/file-" + file.version().value();
     }
 
-    private static SavedFile savedAt(String filePath, StripedObject file) {
-        return new SavedFile(file.name(), file.form(), filePath, file.length(), file.crc32c());
+    private static SavedFile savedAt(String filePath, StripedObject file, long sinceMillis) {
+        return new SavedFile(file.name(), file.form(), filePath, file.length(), file.crc32c(), sinceMillis);
     }
 
     private SavedFile copyFile(StripedObject file, InputStream content) throws IOException {
@@ -255,7 +261,7 @@ final class ShardBackup {
         for (long number = 0; ; number++) {
             int length = content.readNBytes(buffer, 0, buffer.length);
             if (length == 0) {
-                return savedAt(filePath, file);
+                return savedAt(filePath, file, base.startedMillis());
             }
             if (!objects.putIfAbsent(Long.toString(number), Bytes.wrap(buffer, 0, length))) {
                 throw new IOException("another command writes to " + objects);

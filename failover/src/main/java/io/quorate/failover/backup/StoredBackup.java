@@ -42,6 +42,17 @@ final class StoredBackup {
         return manifest;
     }
 
+    /** Returns the objects that it needs. */
+    List<StoredPiece> pieces() {
+        return manifest.shards().stream()
+                .flatMap(shard -> StoredPiece.of(shard, data.prefix()).stream())
+                .toList();
+    }
+
+    BackupFolder place() {
+        return folder.place();
+    }
+
     BackupInfo info(List<SavedShard> shards) {
         return new BackupInfo(
                 number,
@@ -101,16 +112,19 @@ final class StoredBackup {
      */
     void verify(List<SavedShard> shards, BackupReport report) throws IOException {
         List<String> problems = new ArrayList<>();
+        boolean isDamaged = false;
         for (SavedShard shard : shards) {
             report.progress("checking shard " + shard.name(), shard.sizeBytes());
             try {
                 verify(shard, report.bytes("checked"));
             } catch (IOException e) {
                 problems.add("shard " + shard.name() + ": " + BackupException.describe(e));
+                isDamaged |= DamagedBackupException.isProvedBy(e);
             }
         }
         if (!problems.isEmpty()) {
-            throw new IOException(folder + " is damaged or unreadable: " + String.join("; ", problems));
+            String message = folder + " is damaged or unreadable: " + String.join("; ", problems);
+            throw isDamaged ? new DamagedBackupException(message) : new IOException(message);
         }
     }
 

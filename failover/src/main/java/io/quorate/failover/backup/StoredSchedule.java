@@ -61,15 +61,41 @@ public record StoredSchedule(UUID id, String place, long everyMillis, int keep, 
                 history.number, history.completeMillis, nowMillis, history.failures + 1, brief(List.of(why))));
     }
 
+    /**
+     * Takes in what the place really has. If it lacks the latest backup, that counts as a failed run.
+     *
+     * @param number that of its newest good backup
+     * @param completeMillis when its newest good and complete backup began
+     * @param earlierFailures those before the latest run, so that a place which damages each backup is not filled with them
+     */
+    StoredSchedule checked(int number, long completeMillis, int earlierFailures, long nowMillis) {
+        long complete = Math.min(history.completeMillis, completeMillis);
+        if (number >= history.number || history.failures > 0) {
+            return with(
+                    new History(history.number, complete, history.attemptMillis, history.failures, history.problems));
+        }
+        return with(new History(
+                history.number,
+                complete,
+                nowMillis,
+                earlierFailures + 1,
+                List.of("backup " + history.number + " is damaged or gone")));
+    }
+
+    ScheduleOps.Wanted wanted() {
+        return new ScheduleOps.Wanted(new ScheduleOps.Marker(id, place), everyMillis, keep);
+    }
+
     private StoredSchedule with(History next) {
         return new StoredSchedule(id, place, everyMillis, keep, sinceMillis, next);
     }
 
     private static List<String> brief(List<String> problems) {
-        return problems.stream()
-                .limit(MAX_PROBLEMS)
-                .map(text -> text.substring(0, Math.min(text.length(), MAX_PROBLEM_CHARS)))
-                .toList();
+        return problems.stream().limit(MAX_PROBLEMS).map(StoredSchedule::brief).toList();
+    }
+
+    static String brief(String problem) {
+        return problem.substring(0, Math.min(problem.length(), MAX_PROBLEM_CHARS));
     }
 
     /** A run that a change of leaders cut short leaves no trace, so it is still due for the next leader. */

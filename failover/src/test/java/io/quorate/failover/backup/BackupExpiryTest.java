@@ -3,250 +3,536 @@ package io.quorate.failover.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.failover.backup.BackupManifest.SavedShard;
-import io.quorate.failover.backup.BackupManifest.SavedState;
-import io.quorate.topology.ClusterId;
-import io.quorate.topology.ShardDescriptor;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.UUID;
-import org.junit.jupiter.api.BeforeEach;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the place's side of scheduled backups, with states that depend on the backup's number. */
+/** Runs the real schedule over a {@link ModelCluster}, with one fault in each test. */
 class BackupExpiryTest {
-    private static final ClusterId CLUSTER = ClusterId.parse(new UUID(1, 2).toString());
-    private ShardDescriptor shard;
+    private static final ShardId ORDERS = ModelCluster.ORDERS;
+    private static final ShardId CARTS = ModelCluster.CARTS;
 
-    private final BackupReport report = new BackupReport(BackupListener.NONE);
+    private final AtomicLong clock = new AtomicLong(1_000_000_000_000L);
     private MemoryPlace memory = new MemoryPlace();
     private ArchiveStore store = memory;
+    private ModelCluster cluster = new ModelCluster(1, store, clock);
 
-    private enum Run {
-        INCREMENT,
-        FULL,
-        INCOMPLETE,
-        PLAIN
+    private static final class Killed extends Error {
+        private static final long serialVersionUID = 1;
     }
 
-    /** The path also holds in the module that plants bugs. */
-    @BeforeEach
-    void readADescriptor() throws IOException {
-        ArchiveStore fixture = new DirectoryArchiveStore(Path.of("../failover/src/test/backups/version-1"));
-        shard = BackupManifest.decode(fixture.get("backup-1/manifest"))
-                .shards()
-                .get(1)
-                .descriptor();
-    }
-
-    private static List<ShippedState> stateOf(int number) {
-        SortedMap<Bytes, Bytes> state = new TreeMap<>();
-        state.put(Bytes.utf8("constant"), Bytes.utf8("x".repeat(5000)));
-        state.put(Bytes.utf8("key-" + number), Bytes.utf8("value"));
-        return SampleStates.parts(state);
-    }
-
-    private BackupPlace place() {
-        return new BackupPlace(store, Optional.empty(), report);
-    }
-
-    private void run(Run kind, int keep) throws IOException {
-        int number = place().begin(CLUSTER, kind != Run.PLAIN);
-        List<SavedShard> shards = kind == Run.PLAIN ? List.of() : List.of(copy(number, kind == Run.FULL));
-        List<String> gaps = kind == Run.INCOMPLETE ? List.of("a replica is absent") : List.of();
-        place().commit(
-                        number,
-                        new BackupManifest(
-                                UUID.randomUUID(),
-                                CLUSTER,
-                                number,
-                                shards,
-                                Map.of(),
-                                Map.of(),
-                                Optional.empty(),
-                                List.of(),
-                                gaps,
-                                kind != Run.PLAIN));
-        if (kind != Run.PLAIN) {
-            place().expire(number, keep);
-        }
-    }
-
-    private SavedShard copy(int number, boolean full) throws IOException {
-        List<ObjectRun> base = place().newestScheduledBefore(number)
-                .filter(earlier -> !full)
-                .flatMap(earlier -> earlier.shards().get(0).state())
-                .flatMap(SavedState::layered)
-                .map(LayeredState::base)
-                .orElse(List.of());
-        String path = "backup-" + number + "/data/s.1";
-        SavedState state =
-                new SavedState(path, "", 1, Optional.of(SampleStates.write(store, path, base, stateOf(number))));
-        return new SavedShard(shard, false, Optional.of(state), List.of(), Optional.empty(), List.of());
-    }
-
-    /** Returns the numbers of the finished backups, after checking that each has its own state. */
-    private List<Integer> intactBackups() throws IOException {
-        List<StoredBackup> all = place().finished();
-        for (StoredBackup backup : all) {
-            for (SavedShard saved : backup.manifest().shards()) {
-                assertThat(SampleStates.read(backup.open(saved, bytes -> {}))).isEqualTo(stateOf(backup.number()));
-            }
-        }
-        return all.stream().map(StoredBackup::number).toList();
-    }
-
-    private void startWithTwoBackups() throws IOException {
+    private void start(int keep, int runs) throws IOException {
         memory = new MemoryPlace();
         store = memory;
-        run(Run.INCREMENT, 2);
-        run(Run.INCREMENT, 2);
+        cluster = new ModelCluster(1, store, clock);
+        cluster.schedule(keep);
+        run(runs);
+    }
+
+    private void run(int times) {
+        IntStream.range(0, times).forEach(run -> cluster.run());
+    }
+
+    private List<BackupCondition> listed() throws IOException {
+        return PlaceSurvey.of(cluster.place()).conditions(clock.get());
+    }
+
+    /** Returns the numbers of the backups that are listed as good, after checking that each restores what it has copied. */
+    private List<Integer> goodBackups() throws IOException {
+        List<Integer> numbers = listed().stream()
+                .filter(found -> found.damage().isEmpty())
+                .map(found -> found.backup().number())
+                .toList();
+        for (int number : numbers) {
+            StoredBackup backup = cluster.place().read(number);
+            assertThat(ModelCluster.read(backup))
+                    .isEqualTo(cluster.copied.get(backup.manifest().id()));
+        }
+        return numbers;
+    }
+
+    private void delete(boolean force, Integer... numbers) throws IOException {
+        BackupDeletion.run(cluster.place(), List.of(numbers), force, PlaceService.silent(), clock.get());
+    }
+
+    /** Makes the next run a full copy. */
+    private void outliveTheLayers() {
+        clock.addAndGet(BackupBase.MAX_AGE.toMillis());
     }
 
     @Test
     void anExpiredBackupLeavesOnlyWhatKeptOnesNeed(@TempDir Path directory) throws IOException {
         store = new DirectoryArchiveStore(directory);
-        run(Run.PLAIN, 1);
-        run(Run.INCREMENT, 1);
-        run(Run.INCREMENT, 1);
+        cluster = new ModelCluster(1, store, clock);
+        cluster.createPlain();
+        cluster.schedule(1);
+        run(2);
 
-        assertThat(intactBackups()).containsExactly(1, 3);
-        assertThat(store.list("backup-2/data")).containsExactly("backup-2/data/s.1/rows/0");
-        assertThatThrownBy(() -> place().open(Optional.of(2))).hasMessageContaining("there is no backup 2");
+        assertThat(goodBackups()).containsExactly(1, 3);
+        assertThat(store.list("backup-2/data"))
+                .containsExactly("backup-2/data/orders.1/digests/0", "backup-2/data/orders.1/rows/0");
+        assertThatThrownBy(() -> cluster.place().open(Optional.of(2))).hasMessageContaining("there is no backup 2");
 
-        run(Run.FULL, 1);
-
-        assertThat(intactBackups()).containsExactly(1, 4);
-        assertThat(directory.toFile().list()).containsExactlyInAnyOrder("backup-1", "backup-4");
+        outliveTheLayers();
+        run(1);
+        assertThat(goodBackups()).containsExactly(1, 4);
+        assertThat(directory.toFile().list((parent, name) -> name.startsWith("backup-")))
+                .containsExactlyInAnyOrder("backup-1", "backup-4");
+        assertThat(store.list(PlaceNote.PREFIX)).hasSize(1);
     }
 
     @Test
     void incompleteBackupsNeverPushOutTheLastCompleteOne() throws IOException {
-        startWithTwoBackups();
-        for (int i = 0; i < 3; i++) {
-            run(Run.INCOMPLETE, 2);
-        }
+        start(2, 2);
+        cluster.gaps = List.of("a replica is absent");
+        run(3);
 
-        assertThat(intactBackups()).containsExactly(2, 4, 5);
+        assertThat(goodBackups()).containsExactly(2, 4, 5);
         assertThat(Backups.in(store).list()).extracting(BackupInfo::isComplete).containsExactly(true, false, false);
         assertThat(Backups.in(store).verify(Optional.empty()).warnings())
                 .containsExactly("backup 5 is incomplete: a replica is absent");
 
-        run(Run.INCREMENT, 2);
-
-        assertThat(intactBackups()).containsExactly(5, 6);
+        cluster.gaps = List.of();
+        run(1);
+        assertThat(goodBackups()).containsExactly(5, 6);
     }
 
     @Test
-    void nothingExpiresWhileAManifestIsUnreadable() throws IOException {
-        startWithTwoBackups();
-        memory.objects.put("backup-1/manifest", Bytes.utf8("damaged"));
+    void nothingExpiresUntilAnUnreadableManifestIsDeleted() throws IOException {
+        start(1, 1);
+        run(1);
+        memory.objects.put("backup-2/manifest", Bytes.utf8("damaged"));
+        run(2);
 
-        assertThatThrownBy(() -> run(Run.FULL, 1)).hasMessageContaining("backup-1 cannot be used");
+        assertThat(goodBackups()).containsExactly(3, 4);
+        assertThat(cluster.codes()).containsExactly("backup_damaged");
 
-        assertThat(intactBackups()).containsExactly(2, 3);
+        delete(false, 2);
+        cluster.work();
+        assertThat(goodBackups()).containsExactly(4);
+        assertThat(cluster.codes()).isEmpty();
+    }
+
+    @Test
+    void aSecondClusterIsRefusedFromTheFirstWriteOn() throws IOException {
+        for (int call = 0; ; call++) {
+            memory = new MemoryPlace();
+            List<ModelCluster> both = List.of(new ModelCluster(1, memory, clock), new ModelCluster(2, memory, clock));
+            memory.beforeCall(call, () -> scheduleAndRun(both.get(1)));
+            scheduleAndRun(both.get(0));
+            if (!memory.wasInterrupted()) {
+                assertThat(call).isGreaterThan(20);
+                return;
+            }
+            assertThat(both)
+                    .as("interrupted at call %d", call)
+                    .filteredOn(one -> one.metadata.schedule().isPresent())
+                    .hasSize(1);
+            assertThat(Backups.in(memory).list()).hasSize(1);
+        }
+    }
+
+    private static void scheduleAndRun(ModelCluster one) throws IOException {
+        try {
+            one.schedule(1);
+            one.run();
+        } catch (BackupException e) {
+            assertThat(e).hasMessageContaining("another cluster");
+        }
+    }
+
+    @Test
+    void aPlaceThatTwoClustersShareKeepsTheOthersBackupsAndRestoresNoneUnasked() throws IOException {
+        start(1, 1);
+        MemoryPlace other = new MemoryPlace();
+        ModelCluster second = new ModelCluster(2, other, clock);
+        other.objects.put("backup-1/expired", Bytes.EMPTY);
+        second.schedule(1);
+        second.run();
+        other.objects.putAll(memory.objects.subMap("backup-1/", "backup-10"));
+        second.run();
+
+        assertThat(Backups.in(other).list()).extracting(BackupInfo::number).containsExactly(1, 3);
+        assertThatThrownBy(() -> second.place().open(Optional.empty())).hasMessageContaining("two clusters");
+    }
+
+    @Test
+    void onlyAnExplicitKeepDeletesBackups() throws IOException {
+        start(720, 30);
+
+        assertThat(cluster.schedule(Optional.of(Duration.ofHours(2)), Optional.empty())
+                        .schedule()
+                        .keep())
+                .isEqualTo(720);
+        cluster.metadata = cluster.metadata.declare(Optional.empty(), clock.get());
+        assertThat(cluster.schedule(Optional.empty(), Optional.empty()).expiring())
+                .isEmpty();
+        assertThat(goodBackups()).hasSize(30);
+
+        assertThat(cluster.schedule(28).expiring()).containsExactly(1, 2);
+    }
+
+    @Test
+    void aBackupStaysWhileItIsRestoredWhereverTheHoldMeetsTheExpiry() throws IOException {
+        for (int call = 0; ; call++) {
+            start(1, 1);
+            StoredBackup backup = cluster.place().open(Optional.empty());
+            BackupHold hold = BackupHold.ofRestore(backup.place(), 1, cluster.id, List.of(ORDERS));
+            boolean[] held = {false};
+            outliveTheLayers();
+            memory.beforeCall(call, () -> {
+                try {
+                    hold.take(clock.get(), BackupHold.OF_RESTORE, why -> {});
+                    held[0] = true;
+                } catch (IOException e) {
+                    assertThat(e).hasMessageContaining("has just expired");
+                }
+            });
+            run(1);
+            if (!memory.wasInterrupted()) {
+                assertThat(call).isGreaterThan(20);
+                return;
+            }
+            run(2);
+            if (held[0]) {
+                assertThat(ModelCluster.read(cluster.place().open(Optional.of(1))))
+                        .as("held at call %d", call)
+                        .isEqualTo(cluster.copied.get(backup.manifest().id()));
+                assertThatThrownBy(() -> delete(false, 1)).hasMessageContaining("being restored");
+                hold.release();
+            }
+            run(1);
+            assertThat(memory.list("backup-1/")).isEmpty();
+        }
+    }
+
+    @Test
+    void theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted() throws IOException {
+        List<Consumer<ModelCluster.Image>> losses = List.of(
+                image -> cluster.remove(CARTS),
+                image -> cluster.recover(CARTS, 1),
+                image -> cluster.rollBack(image),
+                image -> {
+                    cluster.losses.add(
+                            new PossibleLoss("lost", CARTS, Optional.empty(), Optional.of("file"), "", clock.get()));
+                    cluster.work();
+                    cluster.losses.clear();
+                    cluster.files.clear();
+                });
+        for (Consumer<ModelCluster.Image> loss : losses) {
+            start(1, 0);
+            cluster.files.add("file");
+            cluster.write(CARTS);
+            run(1);
+            ModelCluster.Image image = cluster.image();
+            cluster.write(CARTS);
+            run(1);
+
+            loss.accept(image);
+            IntStream.range(0, 3).forEach(again -> cluster.write(CARTS));
+            run(3);
+
+            assertThat(goodBackups()).as("after loss %d", losses.indexOf(loss)).containsExactly(2, 5);
+            assertThat(listed().get(0).lastCopyOf()).contains(CARTS);
+            assertThat(cluster.codes()).containsExactly("backup_retained");
+            delete(false, 2);
+            run(1);
+            assertThat(goodBackups()).containsExactly(6);
+            assertThat(cluster.codes()).isEmpty();
+        }
+    }
+
+    @Test
+    void aRecoveryThatLosesNothingKeepsNoBackup() throws IOException {
+        start(1, 2);
+        cluster.recover(ORDERS, 0);
+        run(1);
+
+        assertThat(goodBackups()).containsExactly(3);
+    }
+
+    @Test
+    void metadataThatGoesBackInTimeTakesTheLaterScheduleFromThePlace() throws IOException {
+        start(1, 1);
+        ModelCluster.Image image = cluster.image();
+        cluster.schedule(10);
+        run(4);
+
+        cluster.rollBack(image);
+        run(2);
+
+        assertThat(cluster.metadata.schedule().orElseThrow().keep()).isEqualTo(10);
+        assertThat(goodBackups()).contains(1, 2, 3, 4, 5);
+    }
+
+    @Test
+    void aRuleThatDeletesOldObjectsIsReportedAndHealed() throws IOException {
+        start(2, 2);
+        Set<String> old = Set.copyOf(memory.objects.keySet());
+        run(5);
+        memory.objects.keySet().removeAll(old);
+
+        assertThat(goodBackups()).isEmpty();
+        cluster.work();
+        assertThat(cluster.codes()).contains("backup_damaged");
+
+        clock.addAndGet(5000);
+        cluster.work();
+        assertThat(goodBackups()).containsExactly(8);
+        assertThat(PlaceOwner.of(store)).contains(cluster.id);
+        run(1);
+        assertThat(cluster.codes()).isEmpty();
+    }
+
+    @Test
+    void aRuleThatSparesTheStatedAgeHarmsNoBackup() throws IOException {
+        start(2, 0);
+        Map<String, Long> written = new HashMap<>();
+        for (int day = 0; day < 30; day++) {
+            clock.addAndGet(Duration.ofHours(23).toMillis());
+            run(1);
+            memory.objects.keySet().forEach(name -> written.putIfAbsent(name, clock.get()));
+            long limit = clock.get() - BackupBase.MAX_AGE.plusDays(2).toMillis();
+            memory.objects.keySet().removeIf(name -> written.get(name) < limit);
+            written.keySet().retainAll(memory.objects.keySet());
+
+            assertThat(goodBackups()).as("on day %d", day).hasSize(Math.min(2, day + 1));
+            assertThat(cluster.codes()).isEmpty();
+        }
+    }
+
+    @Test
+    void anEmptiedPlaceIsReportedUntilTheOperatorConfirmsIt() throws IOException {
+        start(2, 2);
+        memory.objects.clear();
+
+        cluster.work();
+        assertThat(cluster.codes()).containsExactly("backup_failing");
+        run(1);
+        assertThat(memory.objects).as("it may be a lost mount").isEmpty();
+
+        cluster.schedule(2);
+        cluster.work();
+        assertThat(goodBackups()).containsExactly(3);
+        assertThat(cluster.codes()).isEmpty();
+    }
+
+    @Test
+    void aBackupThatVanishesIsReportedUntilItsTimeIsOverOrItIsDeleted() throws IOException {
+        start(3, 0);
+        for (int run = 0; run < 3; run++) {
+            outliveTheLayers();
+            run(1);
+        }
+        memory.objects.keySet().removeIf(name -> name.matches("backup-[12]/.*"));
+
+        cluster.work();
+        assertThat(cluster.findings())
+                .singleElement()
+                .extracting(ClusterFinding::message)
+                .asString()
+                .contains("backups 1, 2", "vanished");
+        delete(false, 2);
+        cluster.work();
+        assertThat(cluster.metadata.ledger().place().damaged()).containsExactly(1);
+        run(2);
+        assertThat(cluster.codes()).isEmpty();
+    }
+
+    @Test
+    void readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy() throws IOException {
+        start(3, 3);
+        assertThat(listed()).allMatch(found -> found.verified().isPresent());
+        memory.flipABit("backup-1/data/orders.1/rows/0");
+        cluster.readBytes = 1;
+        cluster.schedule(Optional.of(Duration.ofDays(30)), Optional.empty());
+        clock.addAndGet(Duration.ofDays(7).toMillis());
+
+        int runs = 0;
+        while (cluster.codes().isEmpty()) {
+            assertThat(runs++).as("the steps until the damage is found").isLessThan(40);
+            cluster.work();
+        }
+        cluster.readBytes = Long.MAX_VALUE;
+        run(1);
+
+        assertThat(goodBackups()).containsExactly(4);
+        assertThat(cluster.codes()).containsExactly("backup_damaged");
+    }
+
+    @Test
+    void damageThatACommandFindsEndsTheChain() throws IOException {
+        start(3, 3);
+        memory.flipABit("backup-1/data/orders.1/rows/0");
+
+        assertThatThrownBy(() ->
+                        BackupCheck.run(cluster.place(), Optional.of(1), PlaceService.silent(), clock::incrementAndGet))
+                .hasMessageContaining("damaged");
+        cluster.work();
+        run(1);
+
+        assertThat(goodBackups()).containsExactly(4);
+    }
+
+    @Test
+    void aBackupThatWasReadBackGivesWayOnlyToOneThatWas() throws IOException {
+        start(1, 1);
+        cluster.readBytes = 0;
+        run(3);
+        assertThat(goodBackups()).containsExactly(1, 4);
+
+        cluster.readBytes = Long.MAX_VALUE;
+        run(1);
+        assertThat(goodBackups()).containsExactly(5);
+    }
+
+    @Test
+    void aLowerKeepFreesAPlaceThatIsFullAtAnyByte() throws IOException {
+        for (int room = 0; room < 3000; room += 73) {
+            start(100, 0);
+            for (int run = 0; run < 6; run++) {
+                outliveTheLayers();
+                run(1);
+            }
+            memory.capacityBytes = memory.usedBytes() + room;
+            run(5);
+            assertThat(cluster.findings().get(0).message())
+                    .as("with room for %d", room)
+                    .contains("No space");
+
+            // The schedule is set without a write to the place, as it must be for a full one.
+            StoredSchedule stored = cluster.metadata.schedule().orElseThrow();
+            cluster.metadata = cluster.metadata.declare(
+                    Optional.of(new ScheduleOps.Wanted(stored.wanted().marker(), stored.everyMillis(), 1)),
+                    clock.get());
+            run(3);
+
+            assertThat(cluster.codes()).as("with room for %d", room).isEmpty();
+            assertThat(ModelCluster.read(cluster.place().open(Optional.empty())))
+                    .isEqualTo(cluster.data());
+        }
+    }
+
+    @Test
+    void withoutTheRightToDeleteARunMakesNoMoreCallsThanAnEarlierOne() throws IOException {
+        start(2, 0);
+        memory.deletes = false;
+        List<Integer> calls = new ArrayList<>();
+        for (int run = 0; run < 30; run++) {
+            memory.calls = 0;
+            outliveTheLayers();
+            run(1);
+            calls.add(memory.calls);
+        }
+
+        assertThat(calls.get(29)).isEqualTo(calls.get(6));
+        assertThat(goodBackups()).containsExactly(29, 30);
+        assertThat(cluster.codes()).containsExactly("backup_retained");
     }
 
     @Test
     void aRunThatIsKilledAtAnyCallHarmsNoBackupAndTheNextOneCleansUp() throws IOException {
         for (int call = 0; ; call++) {
-            startWithTwoBackups();
+            start(1, 2);
+            outliveTheLayers();
             memory.beforeCall(call, () -> {
-                throw new IllegalStateException("killed");
+                throw new Killed();
             });
             try {
-                run(Run.FULL, 1);
+                run(1);
                 assertThat(call).isGreaterThan(20);
                 return;
-            } catch (IllegalStateException killed) {
-                assertThat(intactBackups()).as("killed at call %d", call).isNotEmpty();
+            } catch (Killed killed) {
+                assertThat(goodBackups()).as("killed at call %d", call).isNotEmpty();
             }
-            run(Run.FULL, 1);
-            assertThat(memory.list("backup-")).as("killed at call %d", call).hasSize(3);
+            outliveTheLayers();
+            run(1);
+            assertThat(memory.list("backup-")).as("killed at call %d", call).hasSize(4);
+            assertThat(cluster.codes()).isEmpty();
         }
     }
 
     @Test
     void aDeposedLeaderThatResumesAtAnyCallHarmsNoBackup() throws IOException {
-        for (Run deposed : List.of(Run.INCREMENT, Run.FULL)) {
-            for (List<Run> successor :
-                    List.of(List.of(Run.FULL), List.of(Run.INCREMENT, Run.INCREMENT), List.of(Run.FULL, Run.FULL))) {
-                int call = 0;
-                while (overlap(call, deposed, successor)) {
-                    assertThat(intactBackups())
-                            .as("%s paused at call %d for %s", deposed, call, successor)
-                            .isNotEmpty();
-                    call++;
-                }
-                assertThat(call).isGreaterThan(20);
-            }
-        }
-    }
-
-    private boolean overlap(int call, Run deposed, List<Run> successor) throws IOException {
-        startWithTwoBackups();
-        memory.beforeCall(call, () -> {
-            for (Run kind : successor) {
-                run(kind, 1);
-            }
-        });
-        try {
-            run(deposed, 1);
-        } catch (IOException | BackupException overtaken) {
-            assertThat(overtaken).hasMessageContaining("backup");
-        }
-        return memory.wasInterrupted();
-    }
-
-    @Test
-    void aDeposedLeaderExpiresNothingThatARunningSuccessorBuildsOn() throws IOException {
-        startWithTwoBackups();
-        int deposed = place().begin(CLUSTER, true);
-        int successor = place().begin(CLUSTER, true);
-        Map<Integer, SavedShard> copies = Map.of(deposed, copy(deposed, true), successor, copy(successor, false));
-
-        for (int number : List.of(deposed, successor)) {
-            place().commit(
-                            number,
-                            new BackupManifest(
-                                    UUID.randomUUID(),
-                                    CLUSTER,
-                                    number,
-                                    List.of(copies.get(number)),
-                                    Map.of(),
-                                    Map.of(),
-                                    Optional.empty(),
-                                    List.of(),
-                                    List.of(),
-                                    true));
-            place().expire(number, 1);
-        }
-
-        assertThat(intactBackups()).containsExactly(successor);
-    }
-
-    @Test
-    void aPlainBackupAndScheduledOnesThatOverlapAllFinish() throws IOException {
-        for (Run paused : List.of(Run.PLAIN, Run.FULL)) {
+        for (int fullCopies = 0; fullCopies < 4; fullCopies++) {
+            boolean ofSuccessor = fullCopies % 2 == 1;
             for (int call = 0; ; call++) {
-                startWithTwoBackups();
-                memory.beforeCall(call, () -> run(paused == Run.PLAIN ? Run.INCREMENT : Run.PLAIN, 2));
-                run(paused, 2);
+                start(1, 2);
+                if (fullCopies > 1) {
+                    outliveTheLayers();
+                }
+                memory.beforeCall(call, () -> {
+                    cluster.leader++;
+                    run(1);
+                    if (ofSuccessor) {
+                        outliveTheLayers();
+                    }
+                    run(1);
+                });
+                run(1);
+                boolean interrupted = memory.wasInterrupted();
+                assertThat(goodBackups())
+                        .as("paused at call %d", call)
+                        .hasSameSizeAs(listed())
+                        .isNotEmpty();
+                if (!interrupted) {
+                    assertThat(call).isGreaterThan(20);
+                    break;
+                }
+            }
+        }
+    }
+
+    @Test
+    void deletingTheBackupThatARunBuildsOnHarmsNoOther() throws IOException {
+        for (int call = 0; ; call++) {
+            start(5, 1);
+            memory.beforeCall(call, () -> delete(false, 1));
+            run(1);
+            if (!memory.wasInterrupted()) {
+                assertThat(call).isGreaterThan(20);
+                return;
+            }
+            assertThat(goodBackups()).as("deleted at call %d", call).containsExactly(2);
+        }
+    }
+
+    @Test
+    void aPlainBackupAndAScheduledOneThatOverlapBothFinish() throws IOException {
+        for (boolean pausesPlain : List.of(true, false)) {
+            for (int call = 0; ; call++) {
+                start(2, 2);
+                memory.beforeCall(call, pausesPlain ? cluster::run : cluster::createPlain);
+                if (pausesPlain) {
+                    cluster.createPlain();
+                } else {
+                    cluster.run();
+                }
                 if (!memory.wasInterrupted()) {
                     assertThat(call).isGreaterThan(10);
                     break;
                 }
-                assertThat(intactBackups()).hasSize(3);
+                assertThat(goodBackups()).as("paused at call %d", call).hasSize(3);
                 assertThat(Backups.in(store).list())
                         .extracting(BackupInfo::scheduled)
                         .containsOnlyOnce(false);
@@ -255,10 +541,64 @@ class BackupExpiryTest {
     }
 
     @Test
+    void aRestoredClusterReportsItsMissingScheduleUntilTheOperatorDecides() throws IOException {
+        start(3, 1);
+        ScheduleDeclaration original =
+                cluster.place().open(Optional.empty()).manifest().schedule().orElseThrow();
+        ModelCluster restored = new ModelCluster(2, new MemoryPlace(), clock);
+
+        restored.metadata = restored.metadata.lapse(original);
+        assertThat(restored.codes()).containsExactly("backup_unscheduled");
+
+        restored.metadata =
+                restored.metadata.declare(Optional.empty(), clock.get()).lapse(original);
+        assertThat(restored.codes()).isEmpty();
+    }
+
+    @Test
+    void aPlaceWithAnOwnerNotesAndDigestsIsStillReadAndBuiltOn() throws IOException {
+        ArchiveStore fixture = new DirectoryArchiveStore(Path.of("src/test/backups/version-2-digests"));
+        for (String name : fixture.list("")) {
+            memory.putIfAbsent(name, fixture.get(name));
+        }
+        clock.addAndGet(2 * ModelCluster.EVERY.toMillis());
+
+        assertThat(PlaceOwner.of(store)).contains(cluster.id);
+        assertThat(listed()).extracting(BackupCondition::inUse).containsExactly(true, false);
+        assertThat(listed()).allMatch(found -> found.verified().isPresent());
+        assertThat(listed().get(0).lastCopyOf()).containsExactly(CARTS);
+        StoredBackup newest = cluster.place().open(Optional.empty());
+        assertThat(ModelCluster.read(newest)).isEqualTo(Map.of(ORDERS, List.of("1-000007", "1-000009")));
+        assertThat(newest.manifest()
+                        .schedule()
+                        .flatMap(ScheduleDeclaration::wanted)
+                        .orElseThrow()
+                        .keep())
+                .isEqualTo(1);
+
+        LayerWriter next = BackupBase.of(newest.manifest(), PlaceListing.of(store), clock.get())
+                .writer(store, "backup-3/data/orders.1", ORDERS);
+        for (ShippedState part :
+                SampleStates.read(newest.open(newest.manifest().shards().get(0), bytes -> {}))) {
+            next.add(part);
+        }
+        assertThat(next.finish().layers())
+                .as("an unchanged state adds no layer")
+                .hasSize(2);
+    }
+
+    @Test
     void version2IsStillRead() throws IOException {
         store = new DirectoryArchiveStore(Path.of("src/test/backups/version-2"));
+        BackupPlace place = new BackupPlace(store, Optional.empty(), PlaceService.silent());
+        SortedMap<Bytes, Bytes> state = new TreeMap<>(
+                Map.of(Bytes.utf8("constant"), Bytes.utf8("x".repeat(5000)), Bytes.utf8("key-2"), Bytes.utf8("value")));
+        StoredBackup backup = place.open(Optional.empty());
 
-        assertThat(intactBackups()).containsExactly(2);
+        assertThat(place.inspect(0)).singleElement().matches(found -> found.damage()
+                .isEmpty());
+        assertThat(SampleStates.read(backup.open(backup.manifest().shards().get(0), bytes -> {})))
+                .isEqualTo(SampleStates.parts(state));
         assertThat(store.get("backup-2/manifest").utf8()).startsWith("QUORATE-BACKUP 2 ");
     }
 }

@@ -49,11 +49,13 @@ class BackupPlaceTest {
                 Optional.empty(),
                 List.of(),
                 List.of(),
-                false);
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     private int begin() throws IOException {
-        int number = place(KEY).begin(CLUSTER, false);
+        int number = place(KEY).begin(CLUSTER);
         place(KEY).folder(number).putIfAbsent("data/object", Bytes.EMPTY);
         return number;
     }
@@ -132,7 +134,7 @@ class BackupPlaceTest {
         place(KEY).commit(begin(), manifest());
 
         assertThatThrownBy(this::verify).hasMessageContaining("pass --key");
-        assertThatThrownBy(() -> place(Optional.empty()).begin(CLUSTER, false)).hasMessageContaining("pass --key");
+        assertThatThrownBy(() -> place(Optional.empty()).begin(CLUSTER)).hasMessageContaining("pass --key");
         assertThatThrownBy(() -> place(Optional.of(Bytes.wrap(new byte[32]))).open(Optional.empty()))
                 .hasMessageContaining("this key");
     }

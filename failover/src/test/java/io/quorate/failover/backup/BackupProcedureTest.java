@@ -65,7 +65,7 @@ class BackupProcedureTest {
     private final class TwoObjects implements BackupProcedure.Copying {
         @Override
         public int begin() throws IOException {
-            return place.begin(CLUSTER, false);
+            return place.begin(CLUSTER);
         }
 
         @Override
@@ -83,7 +83,9 @@ class BackupProcedureTest {
                     Optional.empty(),
                     List.of(),
                     List.of("a gap"),
-                    false);
+                    false,
+                    Optional.empty(),
+                    Optional.empty());
         }
     }
 
@@ -130,9 +132,9 @@ class BackupProcedureTest {
                 assertThat(call).isGreaterThan(10);
                 return;
             }
-            assertThat(place.finished()).as("the backups after call %d", call).hasSize(reported[0]);
-            for (StoredBackup backup : place.finished()) {
-                assertThat(place.folder(backup.number()).list("data/")).isEqualTo(OBJECTS);
+            assertThat(place.inspect(0)).as("the backups after call %d", call).hasSize(reported[0]);
+            for (BackupCondition found : place.inspect(0)) {
+                assertThat(place.folder(found.backup().number()).list("data/")).isEqualTo(OBJECTS);
             }
             assertThat(store.objects.keySet()).noneMatch(name -> name.startsWith("operation-"));
         }

@@ -11,6 +11,7 @@ import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,7 +23,7 @@ class LayeredStateTest {
     private final MemoryPlace place = new MemoryPlace();
     private final Random random = new Random(1);
     private final SortedMap<Bytes, Bytes> state = new TreeMap<>();
-    private List<ObjectRun> base = List.of();
+    private Optional<LayeredState> base = Optional.empty();
     private int runs;
 
     private static Bytes key(int number) {
@@ -38,7 +39,7 @@ class LayeredStateTest {
     private LayeredState backUp() throws IOException {
         place.uploadedBytes = 0;
         LayeredState saved = SampleStates.write(place, "run-" + ++runs, base, SampleStates.parts(state));
-        base = saved.base();
+        base = Optional.of(saved);
         return saved;
     }
 
@@ -91,7 +92,7 @@ class LayeredStateTest {
             List<ObjectRun> layers = List.of(new ObjectRun("", 1, stateBytes));
             int fullCopies = 0;
             for (int run = 0; run < 300; run++) {
-                List<ObjectRun> kept = new LayeredState(layers, layers.get(0), stateBytes, 0).base();
+                List<ObjectRun> kept = new LayeredState(layers, layers.get(0), stateBytes, 0, List.of(), 0).base();
                 long mergedBytes = layers.stream()
                         .skip(kept.size())
                         .mapToLong(ObjectRun::sizeBytes)
@@ -124,7 +125,7 @@ class LayeredStateTest {
     }
 
     @Test
-    void aDamagedLayerIsFoundByAReaderAndByTheNextRun() throws IOException {
+    void aDamagedLayerIsFoundByAReaderAndDamagedDigestsByTheNextRun() throws IOException {
         IntStream.range(0, 100).forEach(number -> put(number, 100));
         backUp();
         put(5, 100);
@@ -138,11 +139,25 @@ class LayeredStateTest {
             flipped[flipped.length / 2] ^= 1;
             place.objects.put(name, Bytes.wrap(flipped));
             assertThatThrownBy(() -> open(saved)).hasMessageContaining(name);
-            assertThatThrownBy(this::backUp).isInstanceOf(ArchiveDamagedException.class);
             place.objects.put(name, intact);
+            String digests = name.replace("rows", "digests");
+            place.flipABit(digests);
+            assertThatThrownBy(this::backUp).isInstanceOf(ArchiveDamagedException.class);
+            place.flipABit(digests);
         }
         place.objects.put("run-3/rows/0", place.objects.get("run-2/rows/0"));
         assertThatThrownBy(() -> open(saved)).hasMessageContaining("do not add up");
+    }
+
+    @Test
+    void aRunReadsOnlyTheDigestsOfEarlierLayers() throws IOException {
+        IntStream.range(0, 1000).forEach(number -> put(number, 1024));
+        long stateBytes = backUp().rowBytes();
+        IntStream.range(0, 10).forEach(number -> put(100 * number, 1024));
+
+        backUp();
+
+        assertThat(place.downloadedBytes + place.uploadedBytes).isLessThan(stateBytes / 20);
     }
 
     @Test

@@ -25,32 +25,42 @@ final class SampleStates {
 
     /** Long values continue in further parts. The last part repeats the first key in another keyspace. */
     static List<ShippedState> parts(SortedMap<Bytes, Bytes> state) {
+        return parts(state, COPY);
+    }
+
+    static List<ShippedState> parts(SortedMap<Bytes, Bytes> state, ShippedState.Copy copy) {
         List<ShippedState> parts = new ArrayList<>();
         List<Row> rows = new ArrayList<>();
         state.forEach((key, value) -> {
             rows.add(new Row(key, value.slice(0, Math.min(value.length(), PART_BYTES))));
             if (rows.size() == 100 || value.length() > PART_BYTES) {
-                add(parts, 0, false, rows);
+                add(parts, copy, 0, false, rows);
                 rows.clear();
             }
             for (int at = PART_BYTES; at < value.length(); at += PART_BYTES) {
-                add(parts, 0, true, List.of(new Row(key, value.slice(at, Math.min(PART_BYTES, value.length() - at)))));
+                add(
+                        parts,
+                        copy,
+                        0,
+                        true,
+                        List.of(new Row(key, value.slice(at, Math.min(PART_BYTES, value.length() - at)))));
             }
         });
-        add(parts, 0, false, rows);
-        add(parts, 1, false, state.isEmpty() ? List.of() : List.of(new Row(state.firstKey(), Bytes.EMPTY)));
+        add(parts, copy, 0, false, rows);
+        add(parts, copy, 1, false, state.isEmpty() ? List.of() : List.of(new Row(state.firstKey(), Bytes.EMPTY)));
         return parts;
     }
 
-    private static void add(List<ShippedState> parts, int keyspace, boolean appends, List<Row> rows) {
+    private static void add(
+            List<ShippedState> parts, ShippedState.Copy copy, int keyspace, boolean appends, List<Row> rows) {
         Range range =
                 new Range(keyspace, rows.isEmpty() ? Bytes.EMPTY : rows.get(0).key(), Optional.empty());
-        parts.add(new ShippedState(COPY, parts.size(), keyspace == 1, appends, range, rows));
+        parts.add(new ShippedState(copy, parts.size(), keyspace == 1, appends, range, rows));
     }
 
-    static LayeredState write(ArchiveStore place, String path, List<ObjectRun> base, List<ShippedState> parts)
+    static LayeredState write(ArchiveStore place, String path, Optional<LayeredState> base, List<ShippedState> parts)
             throws IOException {
-        LayerWriter writer = new LayerWriter(place, path, base);
+        LayerWriter writer = new LayerWriter(place, path, base, 1);
         for (ShippedState part : parts) {
             writer.add(part);
         }

@@ -9,16 +9,20 @@ import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Pins what backups and restores keep in the metadata. Add texts, but change none. */
 class StoredFormsTest {
     private static final UUID ID = new UUID(1, 2);
     private static final ShardId ORDERS = new ShardId("orders");
+    private static final ScheduleOps.Wanted WANTED = new ScheduleOps.Wanted(new ScheduleOps.Marker(ID, "/b"), 1000, 24);
 
     private static void assertStoredAs(Record value, String text) throws IOException {
         String json = text.replace("\n", "");
@@ -34,6 +38,39 @@ class StoredFormsTest {
                 """
                 {"id":"00000000-0000-0001-0000-000000000002","place":"/b","everyMillis":1000,"keep":24,"sinceMillis":5,
                 "history":{"number":3,"completeMillis":7,"attemptMillis":9,"failures":1,"problems":["full"]}}""");
+    }
+
+    @Test
+    void theLedgerStays() throws IOException {
+        ScheduleLedger.PlaceReport report = new ScheduleLedger.PlaceReport(
+                List.of(1, 2),
+                List.of(2),
+                Optional.of("a"),
+                List.of(1),
+                List.of(ORDERS),
+                Optional.of("b"),
+                Optional.of("c"),
+                Optional.of("d"));
+        assertStoredAs(new ScheduleLedger(5, 6, 7, Optional.of(WANTED), report), """
+                {"declaredMillis":5,"series":6,"sequence":7,"lapsed":{"marker":{"id":"00000000-0000-0001-0000-000000000002",
+                "place":"/b"},"everyMillis":1000,"keep":24},"place":{"kept":[1,2],"damaged":[2],"damage":"a","lastCopies":[1],
+                "lastCopyOf":["orders"],"unusable":"b","unwritable":"c","undeleted":"d"}}""");
+    }
+
+    @Test
+    void aNodesCopyOfTheScheduleStaysAndIsIgnoredIfDamagedOrForeign(@TempDir Path directory) throws IOException {
+        String text = """
+                {"version":1,"cluster":"00000000-0000-0001-0000-000000000002","declaration":{"millis":5,"wanted":{"marker":
+                {"id":"00000000-0000-0001-0000-000000000002","place":"/b"},"everyMillis":1000,"keep":24}}}""";
+        ScheduleDeclaration declaration = new ScheduleDeclaration(5, Optional.of(WANTED));
+        assertStoredAs(new ScheduleCopies.Stored(1, new ClusterId(ID), declaration), text);
+        Path file = Files.writeString(directory.resolve(ScheduleCopies.FILE), text);
+
+        assertThat(ScheduleCopies.read(file, new ClusterId(ID))).isEqualTo(declaration);
+        assertThat(ScheduleCopies.read(file, new ClusterId(new UUID(3, 4))).wanted())
+                .isEmpty();
+        Files.writeString(file, text.substring(0, 100));
+        assertThat(ScheduleCopies.read(file, new ClusterId(ID)).wanted()).isEmpty();
     }
 
     @Test

@@ -1,9 +1,13 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.backup.BackupCondition;
 import io.quorate.failover.backup.BackupInfo;
 import io.quorate.failover.backup.BackupSchedule;
 import io.quorate.failover.backup.BackupScheduleAdmin;
+import io.quorate.failover.backup.ClusterPlaces;
+import io.quorate.failover.backup.KeptBackup;
 import io.quorate.failover.backup.RestoreOptions;
+import io.quorate.failover.backup.ScheduleDetails;
 import io.quorate.failover.backup.ScheduleStatus;
 import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.server.http.HttpCall;
@@ -15,12 +19,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /** The routes of backups. A place is one that the nodes allow, and they use their own credentials and key. */
 final class BackupApi {
     static final String PLACE = "place";
+    static final String FORCE = "force";
 
     record ScheduleView(
             String place,
@@ -51,18 +55,51 @@ final class BackupApi {
             long bytes,
             List<String> shards,
             boolean complete,
-            List<String> gaps) {
-        static BackupView of(BackupInfo backup) {
+            List<String> gaps,
+            String verified,
+            String damage,
+            boolean inUse,
+            List<String> lastCopyOf) {
+        static BackupView of(BackupCondition found) {
+            BackupInfo backup = found.backup();
             return new BackupView(
                     backup.number(),
                     backup.started().toString(),
                     backup.scheduled(),
                     backup.sizeBytes(),
                     backup.shards().stream().map(shard -> shard.shard().value()).toList(),
-                    backup.isComplete(),
-                    backup.gaps());
+                    backup.isComplete() && found.damage().isEmpty(),
+                    backup.gaps(),
+                    found.verified().map(Instant::toString).orElse(null),
+                    found.damage().orElse(null),
+                    found.inUse(),
+                    found.lastCopyOf().stream().map(ShardId::value).toList());
         }
     }
+
+    record KeptView(
+            int number,
+            String started,
+            long bytes,
+            boolean complete,
+            String verified,
+            String damage,
+            boolean inUse,
+            List<String> lastCopyOf) {
+        static KeptView of(KeptBackup backup) {
+            return new KeptView(
+                    backup.number(),
+                    backup.started().toString(),
+                    backup.bytes(),
+                    backup.complete() && backup.damage().isEmpty(),
+                    backup.verified().map(Instant::toString).orElse(null),
+                    backup.damage().orElse(null),
+                    backup.inUse(),
+                    backup.lastCopyOf().stream().map(ShardId::value).toList());
+        }
+    }
+
+    record ScheduleReply(ScheduleView schedule, List<KeptView> backups, List<Integer> expiring) {}
 
     record NewBackup(String place) {}
 
@@ -92,9 +129,17 @@ final class BackupApi {
 
     static HttpReply list(ClusterGateway cluster, HttpCall call) {
         String place = place(call.text(PLACE).orElse(null));
-        List<BackupInfo> all =
-                cluster.read(call, admin -> OperationsAdmin.of(admin).listBackups(place));
+        List<BackupCondition> all = cluster.read(call, admin -> new ClusterPlaces(admin).inspect(place));
         return ApiJson.ok(Map.of("backups", all.stream().map(BackupView::of).toList()));
+    }
+
+    static HttpReply delete(ClusterGateway cluster, HttpCall call) {
+        String place = place(call.text(PLACE).orElse(null));
+        int number = Math.toIntExact(call.number("number", 1, Integer.MAX_VALUE).orElseThrow());
+        ApiInput.requireConfirmed(ApiInput.isConfirmed(call), "backup " + number + " will be deleted permanently");
+        boolean force = call.text(FORCE).filter("true"::equals).isPresent();
+        return ApiJson.ok(Map.of("warnings", cluster.change(call, admin -> new ClusterPlaces(admin)
+                .delete(place, List.of(number), force))));
     }
 
     static HttpReply create(ClusterGateway cluster, HttpCall call) {
@@ -114,12 +159,15 @@ final class BackupApi {
     static HttpReply setSchedule(ClusterGateway cluster, HttpCall call) {
         NewSchedule request = ApiJson.read(call, NewSchedule.class);
         String place = place(request.place());
-        BackupSchedule schedule = HttpProblem.validated(() -> new BackupSchedule(
-                place,
-                request.everyMillis() == null ? BackupSchedule.DEFAULT_EVERY : Duration.ofMillis(request.everyMillis()),
-                Objects.requireNonNullElse(request.keep(), BackupSchedule.DEFAULT_KEEP)));
-        return ApiJson.ok(Map.of("schedule", ScheduleView.of(cluster.change(call, admin -> BackupScheduleAdmin.of(admin)
-                .set(schedule)))));
+        Optional<Duration> every = Optional.ofNullable(request.everyMillis()).map(Duration::ofMillis);
+        Optional<Integer> keep = Optional.ofNullable(request.keep());
+        HttpProblem.validated(() -> new BackupSchedule(
+                place, every.orElse(BackupSchedule.DEFAULT_EVERY), keep.orElse(BackupSchedule.DEFAULT_KEEP)));
+        return ApiJson.ok(cluster.change(call, admin -> {
+            BackupScheduleAdmin schedules = BackupScheduleAdmin.of(admin);
+            BackupScheduleAdmin.Plan plan = schedules.plan(place, every, keep);
+            return new ScheduleReply(ScheduleView.of(schedules.set(plan.schedule())), null, plan.expiring());
+        }));
     }
 
     static HttpReply removeSchedule(ClusterGateway cluster, HttpCall call) {
@@ -130,9 +178,11 @@ final class BackupApi {
     }
 
     static HttpReply schedule(ClusterGateway cluster, HttpCall call) {
-        Optional<ScheduleStatus> status =
-                cluster.read(call, admin -> BackupScheduleAdmin.of(admin).status());
-        return ApiJson.ok(
-                status.map(found -> Map.of("schedule", ScheduleView.of(found))).orElse(Map.of()));
+        return ApiJson.ok(cluster.read(call, ScheduleDetails::of)
+                .map(found -> new ScheduleReply(
+                        ScheduleView.of(found.status()),
+                        found.backups().stream().map(KeptView::of).toList(),
+                        null))
+                .orElse(new ScheduleReply(null, null, null)));
     }
 }

@@ -26,6 +26,17 @@ final class MetricHelp {
             Map.entry(
                     "quorate_backup_age_seconds",
                     "Age of the newest complete scheduled backup; 0 unless this node runs a schedule."),
+            Map.entry(
+                    "quorate_backup_damaged",
+                    "1 if this node runs a backup schedule with a backup that cannot be restored."),
+            Map.entry("quorate_backup_failing", "1 if this node runs a backup schedule whose place fails."),
+            Map.entry("quorate_backup_kept_age_seconds", "Age of a backup of the schedule that this node runs."),
+            Map.entry(
+                    "quorate_backup_unscheduled",
+                    "1 if this node leads a restored cluster that lacks its backup schedule."),
+            Map.entry(
+                    "quorate_backup_verified_age_seconds",
+                    "Time since a backup of the schedule was last read back intact."),
             Map.entry("quorate_backup_overdue", "1 if this node runs a backup schedule that is overdue."),
             Map.entry(
                     "quorate_replicas_differing", "Replicas on this node that were found to differ from their peers."),

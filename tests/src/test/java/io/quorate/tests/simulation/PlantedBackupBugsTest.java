@@ -15,17 +15,43 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PlantedBackupBugsTest {
     private static final String PACKAGE = "io.quorate.failover.backup.";
 
-    @ParameterizedTest(name = "{2}")
+    @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
-            needed.addAll(entry.paths()) # needed.size() # anExpiredBackupLeavesOnlyWhatKeptOnesNeed # it is missing
-            .ifPresent(kept::add) # .isPresent() # incompleteBackupsNeverPushOutTheLastCompleteOne # Assertion
-            !isAlone || # false || # aDeposedLeaderExpiresNothingThatARunningSuccessorBuildsOn # it is missing
+            PlaceSweep # needed.add(piece.path()) # needed.size() # anExpiredBackupLeavesOnlyWhatKeptOnesNeed
+            ExpiryPlan # other.info().isComplete() || # true || # incompleteBackupsNeverPushOutTheLastCompleteOne
+            PlaceSweep # number < unknownNeeds # false # deletingTheBackupThatARunBuildsOnHarmsNoOther
+            BackupPlace # PlaceOwner.take(root, cluster); # root.prefix(); # aSecondClusterIsRefusedFromTheFirstWriteOn
+            BackupScheduleAdmin # present.map(BackupSchedule::keep) # present.map(any -> 24) # onlyAnExplicitKeepDeletesBackups
+            PlaceSweep # anyMatch(note -> note.holdsAt(nowMillis)) # anyMatch(note -> false) # aBackupStaysWhileItIsRestoredWhereverTheHoldMeetsTheExpiry
+            BackupBase # !piece.isIn(listing) # false # aRuleThatDeletesOldObjectsIsReportedAndHealed
+            BackupBase # < MAX_AGE.toMillis() # < Long.MAX_VALUE # aRuleThatSparesTheStatedAgeHarmsNoBackup
+            ScheduleFindings # hanging.or(report::unusable) # hanging # anEmptiedPlaceIsReportedUntilTheOperatorConfirmsIt
+            ScheduleState # original.wanted() # Optional.empty() # aRestoredClusterReportsItsMissingScheduleUntilTheOperatorDecides
+            PlaceSweep # place.folder(number).delete(BackupPlace.MANIFEST); # place.folder(number).get("none"); # aLowerKeepFreesAPlaceThatIsFullAtAnyByte
+            PlaceSweep # MAX_FAILURES = 3 # MAX_FAILURES = 3000 # withoutTheRightToDeleteARunMakesNoMoreCallsThanAnEarlierOne
+            ScheduleState # seen.sequence() > ledger.sequence() # false # theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted
+            ReadBack # intact = false; # intact = true; # readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy
             """)
-    void theBugIsCaught(String before, String after, String method, String failure, @TempDir Path directory)
+    void theBugIsCaught(String type, String before, String after, String method, @TempDir Path directory)
             throws IOException, InterruptedException {
-        Patch bug = Patch.ofMain("failover", PACKAGE + "ExpiryPlan", before, after);
-
+        Patch bug = Patch.ofMain("failover", PACKAGE + type, before, after);
         assertThat(new PatchedTestRun("failover", PACKAGE + "BackupExpiryTest").failureOf(method, bug, directory))
+                .contains("Assertion");
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '#', textBlock = """
+            BackupPlace # PlaceOwner.take(root, cluster); # root.prefix(); # the clusters in the place
+            PlaceNote # millis > nowMillis # false # a restore has lost its backup
+            ShardExtent # !hasState && files.isEmpty() # true # neither its cluster nor a backup
+            StoredPiece # listing.countBelow(path) >= objects # true # it is missing
+            PlaceSweep # number < unknownNeeds # false # is damaged
+            """)
+    void theSimulationCatchesTheBug(String type, String before, String after, String failure, @TempDir Path directory)
+            throws IOException, InterruptedException {
+        Patch bug = Patch.ofMain("failover", PACKAGE + type, before, after);
+        assertThat(new PatchedTestRun("failover", PACKAGE + "BackupSimulationTest")
+                        .failureOf("everyBackupThatIsListedAsGoodRestoresAndNoLastCopyExpires", bug, directory))
                 .contains(failure);
     }
 

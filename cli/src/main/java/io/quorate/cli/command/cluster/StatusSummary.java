@@ -70,6 +70,9 @@ record StatusSummary(Census census, ClusterStatus status) {
                 messages(
                         Code.STANDBY_STOPPED,
                         Code.ARCHIVE_STOPPED,
+                        Code.BACKUP_FAILING,
+                        Code.BACKUP_DAMAGED,
+                        Code.BACKUP_UNSCHEDULED,
                         Code.BACKUP_OVERDUE,
                         Code.ARBITER_PROBLEM,
                         Code.RESTORE_FENCED,

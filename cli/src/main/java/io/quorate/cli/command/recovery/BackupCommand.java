@@ -4,11 +4,13 @@ import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.Output;
+import io.quorate.failover.backup.BackupCondition;
 import io.quorate.failover.backup.BackupInfo;
 import io.quorate.failover.backup.BackupJob;
 import io.quorate.failover.backup.BackupListener;
@@ -18,6 +20,7 @@ import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -46,7 +49,8 @@ import picocli.CommandLine.Parameters;
             BackupScheduleCommand.class,
             BackupCommand.ListAll.class,
             BackupCommand.Verify.class,
-            BackupCommand.Restore.class
+            BackupCommand.Restore.class,
+            BackupCommand.Delete.class
         })
 public final class BackupCommand extends CommandGroup {
     record Summary(
@@ -64,24 +68,54 @@ public final class BackupCommand extends CommandGroup {
             long bytes,
             int shards,
             boolean complete,
-            List<String> gaps) {
-        static Listed of(BackupInfo backup) {
+            List<String> gaps,
+            long ageMillis,
+            Optional<String> verified,
+            Optional<String> damage,
+            boolean inUse,
+            List<ShardId> lastCopyOf) {
+        static Listed of(BackupCondition found) {
+            BackupInfo backup = found.backup();
             return new Listed(
                     backup.number(),
                     time(backup.started()),
                     backup.scheduled(),
                     backup.sizeBytes(),
                     backup.shards().size(),
-                    backup.isComplete(),
-                    backup.gaps());
+                    backup.isComplete() && found.damage().isEmpty(),
+                    backup.gaps(),
+                    Math.max(
+                            0, Duration.between(backup.started(), Instant.now()).toMillis()),
+                    found.verified().map(BackupCommand::time),
+                    found.damage(),
+                    found.inUse(),
+                    found.lastCopyOf());
         }
 
         String line() {
             return "backup " + number + " of " + started + ": " + Amount.of(shards, "shard", "shards") + ", "
-                    + Amount.size(bytes) + (scheduled ? ", scheduled" : "")
-                    + (complete ? "" : ", incomplete: " + String.join("; ", gaps));
+                    + Amount.size(bytes) + (scheduled ? ", scheduled" : "") + ", " + age() + " old, "
+                    + damage.map(why -> "damaged: " + why)
+                            .or(() -> verified.map(time -> "verified " + time))
+                            .orElse("not verified")
+                    + (inUse ? ", in use" : "")
+                    + (lastCopyOf.isEmpty() ? "" : ", may be the last copy of writes to " + lastCopyOf)
+                    + (gaps.isEmpty() ? "" : ", incomplete: " + String.join("; ", gaps));
+        }
+
+        private String age() {
+            Duration age = Duration.ofMillis(ageMillis);
+            if (age.toMinutes() < 2) {
+                return age.toSeconds() + " s";
+            }
+            if (age.toHours() < 2) {
+                return age.toMinutes() + " min";
+            }
+            return age.toDays() < 2 ? age.toHours() + " h" : age.toDays() + " days";
         }
     }
+
+    record Deleted(List<Integer> deleted) {}
 
     record Listing(List<Listed> backups) {}
 
@@ -220,12 +254,13 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "list",
-            description = "Lists the finished backups in PLACE, the oldest first. It needs no cluster.",
+            description =
+                    "Lists the finished backups in PLACE, the oldest first, with their age and condition. It needs no cluster.",
             footer = "  quorate backup list /mnt/backups")
     static final class ListAll extends OnPlace {
         @Override
         public Integer call() {
-            List<Listed> all = backups().list().stream().map(Listed::of).toList();
+            List<Listed> all = backups().inspect().stream().map(Listed::of).toList();
             output.print(
                     AdminJson.write(new Listing(all)),
                     all.isEmpty()
@@ -244,6 +279,52 @@ public final class BackupCommand extends CommandGroup {
         public Integer call() {
             return print(backups().verify(number()), "intact");
         }
+    }
+
+    @Command(
+            name = "delete",
+            description = {
+                "Deletes backups, except for the objects that other backups share.",
+                "",
+                "It needs no cluster, and may run beside a schedule."
+            },
+            footer = "  quorate backup delete /mnt/backups --number 1,2 --yes")
+    static final class Delete extends OnPlace {
+        @Option(
+                names = "--number",
+                paramLabel = "N",
+                split = ",",
+                required = true,
+                converter = Converters.Count.class,
+                description = "The backups, as 'backup list' numbers them.")
+        private List<Integer> numbers;
+
+        @Option(
+                names = "--force",
+                description =
+                        "Also delete a backup that is in use or unfinished, and end a scheduled run that is under way.")
+        private boolean force;
+
+        @Option(names = "--yes", description = "Do not ask whether the backups may be deleted.")
+        private boolean confirmed;
+
+        @Override
+        public Integer call() {
+            List<Integer> distinct = numbers.stream().distinct().sorted().toList();
+            Backups backups = backups();
+            Confirmation.of(output).require(confirmed, named(distinct) + " will be deleted permanently");
+            backups.delete(distinct, force);
+            output.print(AdminJson.write(new Deleted(distinct)), "deleted " + named(distinct));
+            return ExitCode.OK.status();
+        }
+    }
+
+    static String named(List<Integer> numbers) {
+        if (numbers.size() > 10) {
+            return numbers.size() + " backups, from " + numbers.get(0) + " to " + numbers.get(numbers.size() - 1);
+        }
+        return (numbers.size() == 1 ? "backup " : "backups ")
+                + numbers.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     @Command(

@@ -2,6 +2,7 @@ package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
@@ -45,18 +46,21 @@ final class BackupScheduleCommand implements Callable<Integer> {
             names = "--every",
             paramLabel = "TIME",
             converter = Converters.PositiveSpan.class,
-            description = "The time between backups. Default: 1h.")
+            description = "The time between backups. Default: as before, or 1h.")
     private Duration every;
 
     @Option(
             names = "--keep",
             paramLabel = "N",
             converter = Converters.Count.class,
-            description = "How many scheduled backups stay. Default: 24.")
+            description = "How many scheduled backups stay. Default: as before, or 24, or as many as PLACE has.")
     private Integer keep;
 
     @Option(names = "--remove", description = "End the schedule. Its backups stay.")
     private boolean remove;
+
+    @Option(names = "--yes", description = "Do not ask at a terminal whether a lower --keep may delete backups.")
+    private boolean confirmed;
 
     @Mixin
     private ClusterOptions cluster;
@@ -98,20 +102,33 @@ final class BackupScheduleCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        Optional<BackupSchedule> wanted = wanted();
+        Optional<String> wanted = wanted().map(BackupSchedule::place);
         Optional<Shown> shown = cluster.admin(output::progress, admin -> {
                     BackupScheduleAdmin schedules = BackupScheduleAdmin.of(admin);
                     if (remove) {
                         schedules.remove();
                         return Optional.<ScheduleStatus>empty();
                     }
-                    return wanted.map(schedules::set).or(schedules::status);
+                    return wanted.map(named -> set(schedules, named)).or(schedules::status);
                 })
                 .map(Shown::of);
         output.print(
                 AdminJson.write(new Answer(shown)),
                 shown.map(Shown::text).orElse("the cluster has no backup schedule"));
         return ExitCode.OK.status();
+    }
+
+    /** Only an explicit --keep deletes backups. In a script, that stands for the consent. */
+    private ScheduleStatus set(BackupScheduleAdmin schedules, String named) {
+        BackupScheduleAdmin.Plan plan = schedules.plan(named, Optional.ofNullable(every), Optional.ofNullable(keep));
+        if (plan.expiring().isEmpty()) {
+            return schedules.set(plan.schedule());
+        }
+        String deletion = "--keep " + keep + " deletes " + BackupCommand.named(plan.expiring());
+        Confirmation.of(output).requireAtTerminal(confirmed, deletion);
+        ScheduleStatus status = schedules.set(plan.schedule());
+        output.note("warning: " + deletion);
+        return status;
     }
 
     private Optional<BackupSchedule> wanted() {

@@ -43,4 +43,13 @@ public final class Confirmation {
             throw new CommandFailure(ExitCode.REFUSED, "not confirmed; nothing was changed");
         }
     }
+
+    /** As {@link #require}, but goes on if there is no terminal, because scripts have always run the command without {@code --yes}. */
+    public void requireAtTerminal(boolean given, String loss) {
+        Optional<String> answer = terminal.filter(ask -> !given)
+                .map(ask -> ask.apply("If you continue, " + loss + ". Type 'yes' to go on: "));
+        if (answer.filter(typed -> !typed.strip().equals("yes")).isPresent()) {
+            throw new CommandFailure(ExitCode.REFUSED, "not confirmed; nothing was changed");
+        }
+    }
 }

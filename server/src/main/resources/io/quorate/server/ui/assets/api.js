@@ -28,6 +28,9 @@
  * @typedef {{cluster: string, answeredBy: string, metadataLeader?: string, health: ClusterHealth, nodes: Node[],
  *   shards: Shard[], standbys: Standby[], rebuilds: Rebuild[], planner?: Planner, history: Decision[],
  *   operations?: Operation[], caller: Caller}} Topology
+ * @typedef {{number: number, started: string, bytes: number, complete: boolean, verified?: string, damage?: string,
+ *   inUse: boolean, lastCopyOf: string[]}} KeptBackup
+ * @typedef {{schedule?: {place: string, everyMillis: number, keep: number}, backups?: KeptBackup[]}} Backups
  * @typedef {{status: number, detail: string, code?: string, outcome?: string}} Problem
  */
 
@@ -62,6 +65,12 @@ export function setToken(value) {
 export async function fetchTopology() {
   const { answer, problem } = await send({ method: "GET", path: "replication/topology" });
   return { answer: /** @type {Topology | undefined} */ (answer), problem };
+}
+
+/** @returns {Promise<{answer?: Backups, problem?: Problem}>} */
+export async function fetchBackups() {
+  const { answer, problem } = await send({ method: "GET", path: "backups/schedule", timeoutMillis: 3_000 });
+  return { answer: /** @type {Backups | undefined} */ (answer), problem };
 }
 
 /**

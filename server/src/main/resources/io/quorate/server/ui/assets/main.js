@@ -2,6 +2,7 @@
 /** @import {Topology} from "./api.js" */
 import { operationsSection, plannerSection, rebuildsSection, standbysSection } from "./activity.js";
 import { hasToken } from "./api.js";
+import { backupsSection } from "./backups.js";
 import { drawDialogAndNotices } from "./dialog.js";
 import { byId, h, render } from "./dom.js";
 import { nodesSection } from "./nodes.js";
@@ -78,7 +79,7 @@ function sections(topology) {
     h(
       "div.columns",
       {},
-      h("div.stack", {}, rebuildsSection(topology), standbysSection(topology)),
+      h("div.stack", {}, rebuildsSection(topology), standbysSection(topology), backupsSection(state.backups)),
       h("div.stack", {}, plannerSection(topology), operationsSection(topology)),
     ),
   );

@@ -1,9 +1,10 @@
 // What the page knows, and the polling that keeps it current.
-/** @import {Problem, Topology} from "./api.js" */
-import { fetchTopology, hasToken, setToken } from "./api.js";
+/** @import {Backups, Problem, Topology} from "./api.js" */
+import { fetchBackups, fetchTopology, hasToken, setToken } from "./api.js";
 import { recordWrites } from "./usage.js";
 
 const POLL_MILLIS = 1_000;
+const BACKUPS_POLL_MILLIS = 5_000;
 const STALE_MILLIS = 5_000;
 const HIDDEN_POLL_MILLIS = 15_000;
 /** Browsers may run the timers of a hidden tab only once a minute. */
@@ -13,6 +14,8 @@ export const state = {
   /** @type {Topology | undefined} The last answer. */
   topology: undefined,
   receivedAt: 0,
+  /** @type {Backups | undefined} The last answer of the metadata leader, unless it has failed to give one. */
+  backups: undefined,
   /** @type {Problem | undefined} Why the last poll failed. */
   problem: undefined,
   /** @type {{refusal?: string, optional?: boolean} | undefined} Present while the page asks for a token. */
@@ -54,6 +57,7 @@ export function whyReadOnly() {
 
 let timer = 0;
 let latestPoll = 0;
+let backupsDueAt = 0;
 
 /** Polls now and from now on. A refusal ends the polling, because the node audits every refused request. */
 export async function poll() {
@@ -72,6 +76,16 @@ export async function poll() {
   timer = setTimeout(poll, document.hidden ? HIDDEN_POLL_MILLIS : POLL_MILLIS);
   if (Array.isArray(answer?.nodes)) recordWrites(answer.nodes);
   update({ problem, signIn: undefined, ...(answer && { topology: answer, receivedAt: Date.now() }) });
+  if (answer && Date.now() >= backupsDueAt) void pollBackups();
+}
+
+/** The topology does not wait for this, which needs the metadata leader. A refusal ends it until the next sign-in. */
+async function pollBackups() {
+  backupsDueAt = Number.POSITIVE_INFINITY;
+  const { answer, problem } = await fetchBackups();
+  if (state.signIn) return;
+  if (problem?.status !== 403) backupsDueAt = Date.now() + BACKUPS_POLL_MILLIS;
+  update({ backups: answer });
 }
 
 /**
@@ -81,6 +95,7 @@ export async function poll() {
 export function askForToken(signIn) {
   clearTimeout(timer);
   latestPoll++;
+  backupsDueAt = 0;
   setToken("");
-  update({ topology: undefined, problem: undefined, signIn });
+  update({ topology: undefined, backups: undefined, problem: undefined, signIn });
 }

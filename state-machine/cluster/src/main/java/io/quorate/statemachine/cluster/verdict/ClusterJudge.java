@@ -266,6 +266,9 @@ final class ClusterJudge {
                     .filter(finding -> !finding.code().equals(Code.REJOIN_UNFINISHED.toString())
                             || !runsOperationOn(node, finding.shard()))
                     .map(ClusterFinding::from)
+                    // Each member of the metadata reports an overdue backup.
+                    .filter(finding -> finding.code() != Code.BACKUP_OVERDUE
+                            || findings.stream().noneMatch(other -> other.code() == Code.BACKUP_OVERDUE))
                     .forEach(findings::add);
         }
     }

@@ -1,0 +1,153 @@
+package io.quorate.failover.backup;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.io.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a copy of the {@link ScheduleDeclaration} on every node, so that the schedule survives a recovery of the metadata. The metadata
+ * leader exchanges it with each node once after every change and election, and adopts a later one. A cluster that has had neither a schedule
+ * nor a recovery makes no call. The file {@code BACKUP-SCHEDULE} holds {@code {"version":1,"cluster":...,"declaration":...}}.
+ */
+final class ScheduleCopies {
+    static final String FILE = "BACKUP-SCHEDULE";
+
+    private static final Logger log = LoggerFactory.getLogger(ScheduleCopies.class);
+    private static final int VERSION = 1;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RETRY = Duration.ofSeconds(10);
+    private static final ScheduleDeclaration NEVER = new ScheduleDeclaration(0, Optional.empty());
+
+    /** The content of the file. */
+    record Stored(int version, ClusterId cluster, ScheduleDeclaration declaration) {}
+
+    private final ModuleContext node;
+    private final Path file;
+    /** What each node has answered since this one leads. */
+    private final Map<PeerId, ScheduleDeclaration> answers = new ConcurrentHashMap<>();
+    /** The calls under way, and when each node was last called. Only {@link #spread} uses these. */
+    private final Map<PeerId, Thread> calls = new HashMap<>();
+
+    private final Map<PeerId, Long> calledNanos = new HashMap<>();
+    private ScheduleDeclaration spreading = NEVER;
+    private List<NodeRecord> nodes = List.of();
+    private long nodesLsn = -1;
+
+    ScheduleCopies(ModuleContext node) {
+        this.node = node;
+        this.file = node.settings().dataDirectory().resolve(FILE);
+    }
+
+    /** Serves {@link ScheduleOps#KEEP}. */
+    synchronized ScheduleDeclaration keep(ScheduleDeclaration offered) {
+        ScheduleDeclaration own = read(file, node.cluster());
+        if (own.millis() > offered.millis() || own.equals(offered)) {
+            return own;
+        }
+        try {
+            String json = AdminJson.write(new Stored(VERSION, node.cluster(), offered))
+                    .toString();
+            DurableFiles.writeAtomically(file, StandardCharsets.UTF_8.encode(json));
+            return offered;
+        } catch (IOException e) {
+            throw new AdminException("FAILED", "cannot write " + file + ": " + BackupException.describe(e), e);
+        }
+    }
+
+    /** A damaged file counts as none, because it is only a copy, and the leader replaces it. */
+    static ScheduleDeclaration read(Path file, ClusterId cluster) {
+        try {
+            Stored stored = AdminJson.read(new ObjectMapper().readTree(Files.readAllBytes(file)), Stored.class);
+            stored.declaration().wanted().ifPresent(ScheduleOps.Wanted::schedule);
+            return stored.version() == VERSION && stored.cluster().equals(cluster) ? stored.declaration() : NEVER;
+        } catch (NoSuchFileException e) {
+            return NEVER;
+        } catch (IOException | AdminException | IllegalArgumentException e) {
+            log.warn("{} is ignored, because it cannot be read: {}", file, e.getMessage());
+            return NEVER;
+        }
+    }
+
+    /** Takes the next step without waiting for another node. One thread at a time calls it. */
+    void spread(Optional<MetadataShard> led, ScheduleState state) {
+        ScheduleDeclaration declared = state.declaration().orElse(NEVER);
+        if (led.isEmpty() || !declared.equals(spreading)) {
+            answers.clear();
+            calledNanos.clear();
+            nodesLsn = -1;
+            spreading = declared;
+        }
+        if (led.isEmpty() || declared.equals(NEVER) && led.get().generation().equals(Generation.FIRST)) {
+            return;
+        }
+        MetadataShard metadata = led.get();
+        answers.values().stream()
+                .max(Comparator.comparingLong(ScheduleDeclaration::millis))
+                .filter(latest -> latest.millis() > declared.millis())
+                .ifPresent(latest -> {
+                    log.info(
+                            "[{}] the backup schedule is taken from a node's copy, which is later than the metadata's",
+                            node.self().node());
+                    ScheduleDocuments.change(metadata, now -> now.adopt(latest));
+                });
+        long lsn = metadata.appliedLsn();
+        if (lsn != nodesLsn) {
+            nodes = metadata.list(NodeRecord.PREFIX).values().stream()
+                    .map(NodeRecord::read)
+                    .filter(NodeRecord::isRegistered)
+                    .toList();
+            nodesLsn = lsn;
+        }
+        calls.values().removeIf(call -> !call.isAlive());
+        for (NodeRecord other : nodes) {
+            PeerId peer = other.peer();
+            boolean isInformed = answers.containsKey(peer) && answers.get(peer).millis() >= declared.millis();
+            boolean isWaiting = calls.containsKey(peer)
+                    || calledNanos.containsKey(peer) && System.nanoTime() - calledNanos.get(peer) < RETRY.toNanos();
+            if (!isInformed && !isWaiting) {
+                calledNanos.put(peer, System.nanoTime());
+                Thread call = node.threads()
+                        .task(node.self().node() + "-backup-copy", Stop.FINISH, () -> exchange(other, declared));
+                calls.put(peer, call);
+                call.start();
+            }
+        }
+    }
+
+    private void exchange(NodeRecord other, ScheduleDeclaration declared) {
+        try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {
+            answers.put(other.peer(), NodeModules.calls(admin).call(other.as(Role.VOTER), ScheduleOps.KEEP, declared));
+        } catch (AdminException e) {
+            log.debug(
+                    "[{}] node {} has no copy of the backup schedule yet",
+                    node.self().node(),
+                    other.node(),
+                    e);
+        }
+    }
+}

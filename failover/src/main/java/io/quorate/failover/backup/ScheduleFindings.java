@@ -1,0 +1,110 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.backup.ScheduleLedger.PlaceReport;
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Says what is wrong with a cluster's backups. Pure. */
+final class ScheduleFindings {
+    private static final int MAX_NAMED = 10;
+
+    private ScheduleFindings() {}
+
+    /** @param hanging why the place seems to hang now */
+    static List<ClusterFinding> of(ScheduleState state, Optional<String> hanging, long nowMillis) {
+        List<ClusterFinding> found = new ArrayList<>();
+        state.lapsed().ifPresent(wanted -> found.add(unscheduled(wanted)));
+        state.schedule().ifPresent(schedule -> {
+            String place = schedule.place();
+            PlaceReport report = state.ledger().place();
+            hanging.or(report::unusable)
+                    .or(report::unwritable)
+                    .ifPresent(why -> found.add(finding(
+                            Code.BACKUP_FAILING,
+                            "the schedule cannot use " + place + ": " + why,
+                            NextAction.WAIT,
+                            NextAction.INSPECT,
+                            NextAction.run("backup", "schedule", "{place}"))));
+            if (!report.damaged().isEmpty()) {
+                found.add(finding(
+                        Code.BACKUP_DAMAGED,
+                        named(report.damaged()) + " in " + place + " cannot be restored: "
+                                + report.damage().orElse(""),
+                        NextAction.WAIT,
+                        NextAction.INSPECT,
+                        delete(place, report.damaged())));
+            }
+            overdue(schedule, nowMillis).ifPresent(found::add);
+            List<Integer> lastCopies = report.lastCopies().stream()
+                    .filter(number -> !report.damaged().contains(number))
+                    .toList();
+            if (!lastCopies.isEmpty()) {
+                found.add(finding(
+                        Code.BACKUP_RETAINED,
+                        named(lastCopies) + " in " + place + " may hold writes to " + some(report.lastCopyOf())
+                                + " that the cluster no longer has, and will not expire",
+                        NextAction.INSPECT,
+                        delete(place, lastCopies)));
+            }
+            report.undeleted()
+                    .ifPresent(why -> found.add(finding(
+                            Code.BACKUP_RETAINED,
+                            "expired backups stay in " + place + ": " + why,
+                            NextAction.INSPECT)));
+        });
+        return found;
+    }
+
+    static Optional<ClusterFinding> overdue(StoredSchedule schedule, long nowMillis) {
+        ScheduleStatus status = schedule.status(nowMillis);
+        String since = status.lastComplete()
+                .map(time -> "since " + time.truncatedTo(ChronoUnit.SECONDS))
+                .orElse("yet");
+        return Optional.of(new ClusterFinding(
+                        Code.BACKUP_OVERDUE,
+                        "",
+                        "",
+                        "the schedule has made no complete backup to " + schedule.place() + " " + since
+                                + (status.problems().isEmpty()
+                                        ? ""
+                                        : ": " + status.problems().get(0))))
+                .filter(any -> status.overdue());
+    }
+
+    private static ClusterFinding unscheduled(ScheduleOps.Wanted wanted) {
+        return finding(
+                Code.BACKUP_UNSCHEDULED,
+                "this cluster has no backup schedule, but was restored from one that had a schedule to "
+                        + wanted.marker().place(),
+                NextAction.run("backup", "schedule", "{place}"),
+                NextAction.run("backup", "schedule", "--remove"));
+    }
+
+    private static NextAction delete(String place, List<Integer> numbers) {
+        return NextAction.giveUp(
+                "backup",
+                "delete",
+                place,
+                "--number",
+                numbers.stream().map(String::valueOf).collect(Collectors.joining(",")));
+    }
+
+    private static ClusterFinding finding(Code code, String message, NextAction... actions) {
+        return new ClusterFinding(code, "", "", message, List.of(actions));
+    }
+
+    private static String named(List<Integer> numbers) {
+        return (numbers.size() == 1 ? "backup " : "backups ") + some(numbers);
+    }
+
+    private static String some(List<?> items) {
+        return items.stream().limit(MAX_NAMED).map(String::valueOf).collect(Collectors.joining(", "))
+                + (items.size() > MAX_NAMED ? " and " + (items.size() - MAX_NAMED) + " more" : "");
+    }
+}

@@ -1,0 +1,22 @@
+package io.quorate.failover.backup;
+
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+
+/** The place has answered, but the manifest of a backup is missing, damaged, or written with another key. */
+final class UnusableManifestException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    UnusableManifestException(BackupFolder folder, IOException cause) {
+        super(
+                folder + " cannot be used: "
+                        + (cause instanceof NoSuchFileException
+                                ? "it is incomplete, because its manifest is missing"
+                                : BackupException.describe(cause)),
+                cause);
+    }
+
+    boolean isMissing() {
+        return getCause() instanceof NoSuchFileException;
+    }
+}
