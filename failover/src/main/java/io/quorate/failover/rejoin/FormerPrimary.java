@@ -4,12 +4,10 @@ import io.quorate.failover.rejoin.RejoinException.Reason;
 import io.quorate.failover.salvage.ClusterSalvage;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
@@ -30,6 +28,7 @@ final class FormerPrimary {
     private final ClusterAdmin admin;
     private final ShardId shard;
 
+    private final RemovalGate gate;
     private final ReplicaStatus leader;
     private final LogFork fork;
     private final Listing objects;
@@ -39,6 +38,7 @@ final class FormerPrimary {
         this.admin = admin;
         this.shard = shard;
 
+        this.gate = new RemovalGate(admin, shard);
         this.leader = admin.typed().leader(shard);
         if (!leader.isStandby() || leader.fork().isEmpty()) {
             throw new RejoinException(
@@ -59,7 +59,8 @@ final class FormerPrimary {
                 && leader.appliedLsn() <= fork.common().value()) {
             throw new RejoinException(
                     Reason.REFUSED,
-                    "shard " + shard + " has nothing that its successor lacks: attach it there, and it follows");
+                    "shard " + shard + " has nothing that its successor lacks: attach it there, and it follows. If the"
+                            + " successor is lost, run 'quorate standby promote " + shard + "' to continue here");
         }
     }
 
@@ -88,9 +89,11 @@ final class FormerPrimary {
     /**
      * Saves what only this shard has, and returns the request with which it may be removed.
      *
+     * @param keep whether to set the whole shard aside besides the file, so that no successor need answer
      * @param declared reads the voters that the shard should have, which may change while the file is written
      */
-    RejoinRequest save(RejoinOptions options, RejoinListener listener, Supplier<DeclaredVoters> declared) {
+    RejoinRequest save(
+            RejoinOptions options, boolean keep, RejoinListener listener, Supplier<DeclaredVoters> declared) {
         FencedLog confirmed = FencedLog.of(leader);
         if (options.version()
                 .filter(version -> !version.equals(confirmed.version()))
@@ -98,11 +101,15 @@ final class FormerPrimary {
             throw new RejoinException(
                     Reason.REFUSED, "shard " + shard + " is not as it was in that preview; nothing was changed");
         }
+        boolean inLog = options.file().isPresent() && logReaches(fork.common().next());
+        Optional<String> reasonToKeep = options.file().flatMap(file -> reasonToKeep(keep, inLog));
         explainFork(listener);
         listener.confirm();
         RejoinReport saved = options.file()
                 .map(file -> saveTo(new RejoinFile(file), listener))
                 .orElseGet(this::setAside);
+        Optional<String> keptCopy =
+                reasonToKeep.map(reason -> gate.setAside(leader, reason).id());
         List<String> advice = tieringAdvice();
         new EndingProtection(admin, listener::note).announce(shard);
         DeclaredVoters places = declared.get();
@@ -113,8 +120,18 @@ final class FormerPrimary {
                 Math.max(places.count(), DeclaredVoters.among(last.peers())),
                 places.vacancies(),
                 saved,
-                advice);
+                advice,
+                keptCopy);
         return new RejoinRequest(shard, Optional.of(plan), Optional.of(confirmed));
+    }
+
+    /** Refuses before the operator is asked, and before a file is written in vain. */
+    private Optional<String> reasonToKeep(boolean keep, boolean inLog) {
+        if (keep) {
+            return Optional.of("it rejoined with --set-aside");
+        }
+        return gate.reasonToKeep(!inLog, fork.common())
+                .or(() -> inLog && fork.successorRemoved() ? Optional.of(RemovalGate.REMOVED) : Optional.empty());
     }
 
     private RejoinReport saveTo(RejoinFile file, RejoinListener listener) {
@@ -128,23 +145,12 @@ final class FormerPrimary {
                 lines,
                 Optional.empty());
         listener.progress(saved.content() + " saved to " + file.path());
-        if (inLog && fork.successorRemoved()) {
-            // The file has only the entries after the fork, and a removed successor no longer has those before it.
-            SetAsideReplica copy = copy("it rejoined a successor that had been removed");
-            listener.note("the successor was removed, so the whole shard is kept; see 'quorate salvage read "
-                    + copy.id() + "'");
-        }
         return saved;
     }
 
     private RejoinReport setAside() {
-        SetAsideReplica copy = copy("it rejoined its successor, which may lack its entries after " + fork.common());
-        try {
-            requireWhole(copy);
-        } catch (RejoinException e) {
-            new ClusterSalvage(NodeModules.calls(admin), line -> {}).discard(copy);
-            throw e;
-        }
+        SetAsideReplica copy =
+                gate.setAside(leader, "it rejoined its successor, which may lack its entries after " + fork.common());
         return new RejoinReport(
                 Optional.empty(), fork.common().value(), fork.doubt().isEmpty(), true, 0, Optional.of(copy.id()));
     }
@@ -195,28 +201,12 @@ final class FormerPrimary {
     private void writeState(OutputStream out, RejoinListener listener) throws IOException {
         listener.note("the log does not reach back to the fork, so all keys of the shard are saved");
         ClusterSalvage salvage = new ClusterSalvage(NodeModules.calls(admin), listener::progress);
-        SetAsideReplica copy = copy("'quorate standby rejoin' copied it");
+        SetAsideReplica copy = gate.setAside(leader, "'quorate standby rejoin' copied it");
         try {
-            requireWhole(copy);
             salvage.read(leader.address(), copy, out);
         } finally {
             salvage.discard(copy); // The shard itself still has all of it.
         }
-    }
-
-    private void requireWhole(SetAsideReplica copy) {
-        if (copy.lastLsn() < leader.appliedLsn() || !copy.unread().isEmpty()) {
-            throw new RejoinException(
-                    Reason.NOT_SAVED,
-                    "the leader's copy ends at entry " + copy.lastLsn() + " of " + leader.appliedLsn()
-                            + "; the shard is unchanged, so run 'quorate snapshot take' and try again");
-        }
-    }
-
-    private SetAsideReplica copy(String reason) {
-        SalvageOperations.Copy request = new SalvageOperations.Copy(shard, reason);
-        return NodeModules.calls(admin)
-                .call(leader.address(), SalvageOperations.COPY, request, AdminProtocol.MOST_TIMEOUT);
     }
 
     /** The policy is an entry of the shard's own log, and a standby has no entries of its own. */

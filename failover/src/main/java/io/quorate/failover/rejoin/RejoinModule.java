@@ -35,7 +35,7 @@ public final class RejoinModule implements NodeModule {
     public static final AdminOperation<End, Empty> END = AdminOperation.change("rejoin.end", End.class, Empty.class);
 
     private static final String PREFIX = "rejoin/";
-    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
 
     /** @param confirmed the log that was saved */
     public record Begin(RejoinPlan plan, FencedLog confirmed) {}
@@ -92,21 +92,21 @@ public final class RejoinModule implements NodeModule {
                         && found.descriptor().groupId().equals(group))
                 .orElseThrow(() -> new AdminException(
                         "CHANGED", "another command has removed, split or recreated shard " + plan.shard()));
-        requireAsConfirmed(node, request);
+        RejoinPlan passed = passGate(node, request);
         ShardRecord removing = record.with(ShardInfo.State.REMOVING, Set.of());
         metadata.replaceAll(List.of(
-                new MetadataShard.Change(key, stored, Optional.of(AdminJson.write(plan))),
+                new MetadataShard.Change(key, stored, Optional.of(AdminJson.write(passed))),
                 new MetadataShard.Change(record.key(), listed, Optional.of(removing.write()))));
-        return plan;
+        return passed;
     }
 
-    /** The call may come from a deposed runner, long after its own check, and an operator may have promoted the shard since. */
-    private static void requireAsConfirmed(ModuleContext node, Begin request) {
+    /**
+     * The call may come from a deposed runner, long after its own checks, or from an earlier release. The successor may be lost by now, or
+     * an operator may have promoted the shard.
+     */
+    private static RejoinPlan passGate(ModuleContext node, Begin request) {
         try (ClusterAdmin admin = NodeModules.admin(node, LEADER_TIMEOUT, line -> {})) {
-            RejoinPlan plan = request.plan();
-            request.confirmed()
-                    .requireUnchanged(
-                            admin.typed().leader(plan.shard()), plan.saved().place());
+            return new RemovalGate(admin, request.plan().shard()).pass(request.plan(), request.confirmed());
         } catch (RejoinException e) {
             throw e.asAdminException();
         }

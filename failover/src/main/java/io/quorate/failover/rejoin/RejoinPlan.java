@@ -10,6 +10,7 @@ import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What a rejoin needs to know once the former primary is gone. It never changes. Pure.
@@ -18,12 +19,27 @@ import java.util.List;
  * @param voters how many it should have had, including a witness
  * @param vacancies the places that an unfinished repair or replacement kept
  * @param advice the settings that the operator must make again, because a standby cannot have them
+ * @param keptCopy the id of a copy of the whole shard that was set aside besides the file, so that no successor need hold anything
  */
 public record RejoinPlan(
-        ShardDescriptor former, int voters, List<Vacancy> vacancies, RejoinReport saved, List<String> advice) {
+        ShardDescriptor former,
+        int voters,
+        List<Vacancy> vacancies,
+        RejoinReport saved,
+        List<String> advice,
+        Optional<String> keptCopy) {
     public RejoinPlan {
         vacancies = List.copyOf(vacancies);
         advice = List.copyOf(advice);
+    }
+
+    /** A plan without a kept copy. */
+    RejoinPlan(ShardDescriptor former, int voters, List<Vacancy> vacancies, RejoinReport saved, List<String> advice) {
+        this(former, voters, vacancies, saved, advice, Optional.empty());
+    }
+
+    RejoinPlan keeping(String copy) {
+        return new RejoinPlan(former, voters, vacancies, saved, advice, Optional.of(copy));
     }
 
     /** Returns the name of the former primary, which the standby takes. */

@@ -28,6 +28,16 @@ public final class RejoinPreparation {
      */
     public static RejoinRequest prepare(
             ClusterAdmin admin, RejoinOptions options, boolean unattended, RejoinListener listener) {
+        return prepare(admin, options, unattended, false, listener);
+    }
+
+    /**
+     * The same with a choice for a successor that cannot prove what it holds.
+     *
+     * @param keep whether to set the whole shard aside besides the file, so that no successor need answer
+     */
+    public static RejoinRequest prepare(
+            ClusterAdmin admin, RejoinOptions options, boolean unattended, boolean keep, RejoinListener listener) {
         ShardId shard = options.shard();
         RejoinRequest following = new RejoinRequest(shard, Optional.empty(), Optional.empty());
         if (isRunning(admin, following, unattended)) {
@@ -44,7 +54,7 @@ public final class RejoinPreparation {
             }
             listener.note(cluster.forget(unfinished.get()));
         }
-        return formerPrimary(cluster, options.dropFiles()).save(options, listener, () -> cluster.record()
+        return formerPrimary(cluster, options.dropFiles()).save(options, keep, listener, () -> cluster.record()
                 .map(ShardRecord::declared)
                 .orElse(DeclaredVoters.NONE));
     }

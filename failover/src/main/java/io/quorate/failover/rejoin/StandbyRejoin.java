@@ -181,7 +181,16 @@ public final class StandbyRejoin implements Procedure<Result> {
         }
     }
 
-    private void remove(RejoinPlan plan) {
+    private RejoinPlan passGate(RejoinPlan plan) {
+        try {
+            return new RemovalGate(admin, shard).pass(plan, request.confirmed().orElseThrow());
+        } catch (RejoinException e) {
+            throw e.asAdminException();
+        }
+    }
+
+    private void remove(RejoinPlan wanted) {
+        RejoinPlan plan = passGate(wanted);
         memo.write(new Removing(true));
         requireAsConfirmed(plan);
         Optional<RejoinPlan> stored = cluster.ifSupported(
@@ -264,6 +273,9 @@ public final class StandbyRejoin implements Procedure<Result> {
                             ? "automatic failover or 'quorate repair' fills that place"
                             : "add it with 'quorate peers add'"));
         }
+        plan.keptCopy()
+                .ifPresent(copy -> notes.add("the successor may lack earlier entries, so the whole shard is kept;"
+                        + " see 'quorate salvage read " + copy + "'"));
         notes.addAll(plan.advice());
         cluster.end(plan);
         result =

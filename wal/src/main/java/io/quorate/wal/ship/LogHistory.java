@@ -7,10 +7,12 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * The lives that a log went through. Two logs whose entries differ at some LSN have different lives there: whoever goes on by itself
@@ -104,6 +106,31 @@ public record LogHistory(List<LogLife> lives) {
                 && other.life() > life()
                 && other.lives.subList(0, life()).equals(lives)
                 && !other.lives.get(life()).besides();
+    }
+
+    /** Returns whether this log began as the other one, and has a timeline that the other lacks. */
+    public boolean hasLeft(LogHistory other) {
+        int shared = sharedWith(other);
+        return shared > 0 && shared < life();
+    }
+
+    /** Returns the number of timelines that both histories begin with. */
+    public int sharedWith(LogHistory other) {
+        int count = 0;
+        while (count < Math.min(life(), other.life()) && lives.get(count).equals(other.lives.get(count))) {
+            count++;
+        }
+        return count;
+    }
+
+    /** Returns the last entry that two logs can have in common. Their histories must differ. */
+    public Lsn branchPoint(LogHistory other) {
+        int shared = sharedWith(other);
+        return Stream.of(this, other)
+                .filter(history -> history.life() > shared)
+                .map(history -> history.lives.get(shared).after())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
     /**

@@ -37,6 +37,8 @@ import picocli.CommandLine.Option;
             "The two logs are compared to find these entries: a primary that was restored from a backup has some from before the"
                     + " promotion. If the logs cannot be compared, all entries that the standby did not confirm are saved.",
             "",
+            "It is refused unless the new primary shows that it has the earlier entries. If that is lost, promote this shard instead.",
+            "",
             "A former primary without such entries, and without striped files, needs none of this: attach it."
         },
         footer = "  quorate standby rejoin orders --save lost-orders.jsonl --server a1:7001 --yes")
@@ -57,6 +59,12 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
             description = "Give up the shard's striped files, which its successor does not have.")
     private boolean dropFiles;
 
+    @Option(
+            names = "--set-aside",
+            description =
+                    "Also keep a copy of the whole shard for 'quorate salvage', so that the new primary need not answer.")
+    private boolean setAside;
+
     @Mixin
     private Following following;
 
@@ -71,7 +79,8 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
     private Optional<Result> rejoin(ClusterAdmin admin) {
         RejoinOptions options = new RejoinOptions(shard(), Optional.of(file), dropFiles, Optional.empty());
-        RejoinRequest request = RejoinPreparation.prepare(admin, options, following.detaches(), new Operator());
+        RejoinRequest request =
+                RejoinPreparation.prepare(admin, options, following.detaches(), setAside, new Operator());
         return following.run(
                 admin,
                 output(),

@@ -129,6 +129,15 @@ public final class StandbyShippers implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns why no successor of a former primary is proven to hold its log up to an entry now, or nothing if one is. Blocking.
+     *
+     * @param successor where it is, if that is known apart from the slots
+     */
+    public Optional<String> checkSuccessor(HostedShard shard, Lsn last, Optional<ShipTarget> successor) {
+        return new SuccessorCheck(shard, last, connect).objection(successor, threads);
+    }
+
     private void pushBack(Collection<HostedShard> shards) {
         Map<UUID, Rejected> refusals = new HashMap<>();
         running.forEach((key, sender) -> sender.backPressure().ifPresent(why -> refusals.put(key.group(), why)));

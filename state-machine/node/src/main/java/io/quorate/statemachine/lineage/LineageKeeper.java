@@ -317,7 +317,7 @@ public final class LineageKeeper implements AutoCloseable {
                         family.addressesOf(promotion.side()),
                         Optional.of(promotion.side().shard()),
                         Compression.NONE),
-                Timelines.branchPoint(member.history(), promotion.history()),
+                member.history().branchPoint(promotion.history()),
                 intact,
                 now.filter(Family.Presence::isRemoved).isPresent());
     }

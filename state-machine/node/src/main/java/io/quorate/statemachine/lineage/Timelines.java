@@ -6,13 +6,11 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.LogLife;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 
 /** Compares the histories of logs that began as one. Pure. */
 final class Timelines {
@@ -20,26 +18,7 @@ final class Timelines {
 
     /** Returns true if a history begins with all the timelines of another. */
     static boolean begins(LogHistory history, LogHistory start) {
-        return shared(history, start) == start.life();
-    }
-
-    private static int shared(LogHistory one, LogHistory other) {
-        int count = 0;
-        while (count < Math.min(one.life(), other.life())
-                && one.lives().get(count).equals(other.lives().get(count))) {
-            count++;
-        }
-        return count;
-    }
-
-    /** Returns the last entry that two logs can have in common. Their histories must differ. */
-    static Lsn branchPoint(LogHistory one, LogHistory other) {
-        int shared = shared(one, other);
-        return Stream.of(one, other)
-                .filter(history -> history.life() > shared)
-                .map(history -> history.lives().get(shared).after())
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
+        return history.sharedWith(start) == start.life();
     }
 
     /** Returns the history to demote a primary with. A demotion needs one that continues the primary's, even if the two have branched. */
@@ -47,7 +26,7 @@ final class Timelines {
         if (primary.isContinuedBy(successor)) {
             return successor;
         }
-        Lsn after = Collections.max(List.of(last(primary).after(), branchPoint(primary, successor)));
+        Lsn after = Collections.max(List.of(last(primary).after(), primary.branchPoint(successor)));
         return primary.promoted(last(successor).group(), after, false);
     }
 

@@ -60,6 +60,7 @@ public final class LogOps {
     public static final AdminOperation<Demote, Switchover> DEMOTE =
             change("shard.demote", Demote.class, Switchover.class);
     public static final AdminOperation<Of, Fork> FORK = read("shard.fork", Of.class, Fork.class, Access.OPERATOR);
+    public static final AdminOperation<UpTo, Held> HELD = read("shard.held", UpTo.class, Held.class, Access.OPERATOR);
     public static final AdminOperation<Of, Snapshot> BEGIN_SNAPSHOT =
             read("snapshot.begin", Of.class, Snapshot.class, Access.OPERATOR);
     public static final AdminOperation<Snapshot, Page> READ_SNAPSHOT =
@@ -185,6 +186,16 @@ public final class LogOps {
             Lsn common,
             @OrNull Optional<String> doubt,
             @IfSet boolean successorRemoved) {}
+
+    /** Asks a former primary whether a successor holds its entries up to {@code last} now. */
+    public record UpTo(ShardId shard, Lsn last) implements ShardRequest {}
+
+    /**
+     * @param objection why there is no proof; empty if there is one
+     * @param successorRemoved whether an operator has removed the successor, and it has not held the log since
+     */
+    public record Held(
+            boolean proven, @IfSet String objection, @IfSet boolean successorRemoved) {}
 
     public record Snapshot(long id) {}
 

@@ -39,6 +39,22 @@ public final class ForkOperations {
         }
     }
 
+    /** Answers on the former primary's leader. */
+    static LogOps.Held held(
+            HostedShard shard, Lsn last, StandbyShippers shippers, Optional<LineageKeeper.Successor> successor) {
+        VersionOperations.checkLeads(shard);
+        try {
+            Optional<String> objection =
+                    shippers.checkSuccessor(shard, last, successor.map(LineageKeeper.Successor::target));
+            return new LogOps.Held(
+                    objection.isEmpty(),
+                    objection.orElse(""),
+                    successor.filter(LineageKeeper.Successor::removed).isPresent());
+        } catch (ReadUnavailableException e) {
+            throw new AdminException("NOT_LEADER", e.getMessage(), e);
+        }
+    }
+
     public static LogFork ask(ClusterCalls calls, ShardId shard) {
         try {
             LogOps.Fork fork = calls.onLeader(LogOps.FORK, new LogOps.Of(shard));

@@ -46,6 +46,7 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeIdentity;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
@@ -226,12 +227,10 @@ public final class NodeOperations implements AdminHandler {
         onShard(HandOverOps.INHERIT, HandOverOperations::inherit);
         onShard(HandOverOps.CHANGE_KEYS, HandOverOperations::changeKeys);
         serve(HandOverOps.TRIMS, request -> HandOverOperations.trims(shard(request)));
+        serve(LogOps.FORK, request -> ForkOperations.answer(shard(request), shippers, successorOf(shard(request))));
         serve(
-                LogOps.FORK,
-                request -> ForkOperations.answer(
-                        shard(request),
-                        shippers,
-                        node.lineage().flatMap(lineage -> lineage.successorOf(shard(request)))));
+                LogOps.HELD,
+                request -> ForkOperations.held(shard(request), request.last(), shippers, successorOf(shard(request))));
         SnapshotOperations snapshots =
                 new SnapshotOperations(() -> shards().executors().threads());
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
@@ -657,5 +656,9 @@ public final class NodeOperations implements AdminHandler {
 
     StatusOperation status() {
         return status;
+    }
+
+    private Optional<LineageKeeper.Successor> successorOf(HostedShard shard) {
+        return node.lineage().flatMap(lineage -> lineage.successorOf(shard));
     }
 }

@@ -263,7 +263,8 @@ public final class ProtectionLapses {
                 .orElseGet(() -> new Lapse(
                         id,
                         "standby",
-                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin')",
+                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin'); if that"
+                                + " successor is lost, run 'quorate standby promote' to continue here without its writes",
                         rejoin(id.value(), promote)));
     }
 
