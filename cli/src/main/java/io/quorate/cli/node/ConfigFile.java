@@ -44,7 +44,7 @@ public final class ConfigFile {
         return paths.resolve(base, text);
     }
 
-    private String backupPlace(String text) {
+    private String place(String text) {
         return AllowedPlaces.checkForm(
                 text.contains("://")
                         ? text
@@ -110,7 +110,9 @@ public final class ConfigFile {
         Optional<Path> accessFile = AccessFile.setting(root, this::path, tls);
         Optional<Path> shippingKey = root.optional("shippingKey", text -> ShippingKey.check(path(text)));
         Optional<Path> archiveKey = root.optional("archiveKey", text -> ArchiveKey.check(path(text)));
-        List<String> backupPlaces = root.list("backupPlaces", this::backupPlace);
+        List<String> backupPlaces = root.list("backupPlaces", this::place);
+        Optional<List<String>> archivePlaces = Optional.of(root.list("archivePlaces", this::place))
+                .filter(places -> root.names().contains("archivePlaces"));
         S3Access s3 = root.section("s3").map(this::s3).orElse(ArchivePlaces.AWS);
         Optional<Duration> promoteStandbysAfter = root.optional(
                 "promoteStandbysAfter", DurationText.within(DaemonConfig.LEAST_SILENCE, DaemonConfig.MOST_SILENCE));
@@ -153,6 +155,7 @@ public final class ConfigFile {
                 shippingKey,
                 archiveKey,
                 backupPlaces,
+                archivePlaces,
                 s3,
                 promoteStandbysAfter,
                 metrics,

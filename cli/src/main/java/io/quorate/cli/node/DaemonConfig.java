@@ -38,6 +38,7 @@ import java.util.Optional;
  * @param shippingKey of standbys that are reached over HTTP, on both sides
  * @param archiveKey by which archives are encrypted
  * @param backupPlaces the places at or below which a backup schedule may write
+ * @param archivePlaces the places at or below which it writes and reads archives; absent for any place
  * @param s3 how archives in S3 are reached
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
  * @param metrics how much {@code /metrics} shows of each replica
@@ -70,6 +71,7 @@ public record DaemonConfig(
         Optional<Path> shippingKey,
         Optional<Path> archiveKey,
         List<String> backupPlaces,
+        Optional<List<String>> archivePlaces,
         S3Access s3,
         Optional<Duration> promoteStandbysAfter,
         MetricsLevel metrics,
@@ -100,6 +102,7 @@ public record DaemonConfig(
         applications = List.copyOf(applications);
         seeds = List.copyOf(seeds);
         backupPlaces = List.copyOf(backupPlaces);
+        archivePlaces = archivePlaces.map(List::copyOf);
         Objects.requireNonNull(preset, "preset");
         Objects.requireNonNull(limits, "limits");
         Objects.requireNonNull(checkpoints, "checkpoints");

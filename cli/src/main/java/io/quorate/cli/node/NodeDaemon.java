@@ -119,6 +119,7 @@ public final class NodeDaemon implements AutoCloseable {
             plan.shards()
                     .forEach(shard -> node.initialShard(shard.name().value(), shard.application(), shard.engine()));
         });
+        config.archivePlaces().ifPresent(node::archivePlaces);
         config.tls().ifPresent(node::tls);
         config.accessFile().ifPresent(file -> node.access(AccessFile.read(file, config.tls())));
         return node;

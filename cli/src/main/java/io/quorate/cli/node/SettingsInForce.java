@@ -52,6 +52,7 @@ public final class SettingsInForce {
                         + shard.engine().engine() + ")")
                 .toList()));
         put("backupPlaces", config.backupPlaces());
+        put("archivePlaces", config.archivePlaces().map(Object::toString).orElse("any"));
         put("s3.endpoint", config.s3().endpoint().map(url -> withoutCredentials(url.toString())));
         put("s3.region", Optional.of(config.s3().region()).filter(region -> !region.isEmpty()));
     }

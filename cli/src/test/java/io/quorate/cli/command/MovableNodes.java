@@ -41,12 +41,17 @@ final class MovableNodes implements AutoCloseable {
     }
 
     void start(String name, String address, List<String> seeds) throws IOException {
+        start(name, address, seeds, "");
+    }
+
+    /** @param settings more lines for the node's file */
+    void start(String name, String address, List<String> seeds, String settings) throws IOException {
         String text = "node: %s\nlisten: %s\ndataDirectory: %s\nseeds: %s\nmemory: 32MiB\ndrain: 1ms\n"
                         .formatted(name, address, name, seeds)
                 + tls.map(files -> "tls: {certificate: %s, key: %s, ca: %s}\n"
                                 .formatted(files.certificate(), files.privateKey(), files.trusted()))
                         .orElse("");
-        Path file = Files.writeString(directory.resolve(name + ".yaml"), text);
+        Path file = Files.writeString(directory.resolve(name + ".yaml"), text + settings);
         running.put(name, NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.of(List.of(KvApplication::new))));
     }
 

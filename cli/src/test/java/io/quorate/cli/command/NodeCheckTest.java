@@ -37,6 +37,16 @@ class NodeCheckTest {
     }
 
     @Test
+    void archivesAreAllowedAnywhereOnlyWhileTheirKeyIsAbsent() throws IOException {
+        assertThat(check(NODE).out()).contains("archivePlaces: any");
+        assertThat(check(NODE + "archivePlaces: []\n").out()).contains("archivePlaces: []");
+        assertThat(check(NODE + "archivePlaces:\n").out()).contains("archivePlaces: []");
+        assertThat(check(NODE + "archivePlaces: [logs, s3://bucket/a]\n").out())
+                .contains("archivePlaces: [" + directory.resolve("logs") + ", s3://bucket/a]");
+        assertRefused(NODE + "archivePlaces: [s3://bucket/a/../b]\n", 4, "s3://bucket/prefix");
+    }
+
+    @Test
     void theSettingsInForceFollowTheVerdictWithoutCredentials() throws IOException {
         CommandRun run = check(NODE + "log: {level: WARN}\ns3: {endpoint: 'https://ann:secret@s3.example.org'}\n");
         assertThat(run.out().lines().findFirst())

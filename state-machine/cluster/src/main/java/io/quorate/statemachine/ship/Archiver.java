@@ -48,7 +48,7 @@ final class Archiver extends RetryingSender {
 
     private final ArchiveTarget target;
     private final ArchiveBacklog backlog;
-    private final Function<String, ArchiveStore> stores;
+    private final ShippingConfig config;
 
     private volatile long archived;
     private volatile Lsn oldestBase = Lsn.ZERO;
@@ -65,12 +65,17 @@ final class Archiver extends RetryingSender {
     /** Whether an earlier sender of this slot has archived something; looked up once, where the archive is empty. */
     private Optional<Boolean> begun = Optional.empty();
 
+    /** One that may write to any place. */
     Archiver(
             SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed, ThreadOwner threads) {
+        this(source, new ShippingConfig(Optional.empty(), stores, Optional.empty()), backoff, seed, threads);
+    }
+
+    Archiver(SlotSource source, ShippingConfig config, Backoff backoff, long seed, ThreadOwner threads) {
         super(source, ShardShipping.Receiver.ARCHIVE, backoff, seed, threads);
         this.target = ArchiveTarget.parse(source.target());
         this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());
-        this.stores = stores;
+        this.config = config;
     }
 
     @Override
@@ -78,7 +83,11 @@ final class Archiver extends RetryingSender {
         while (!closed) {
             try {
                 archive();
-            } catch (IOException | StandbyLostException | ReadUnavailableException | UncheckedIOException e) {
+            } catch (IOException
+                    | StandbyLostException
+                    | ReadUnavailableException
+                    | UncheckedIOException
+                    | PlaceRefusedException e) {
                 failed(log, "nothing is archived", e);
             } catch (RuntimeException | Error e) {
                 failed(log, "nothing is archived", e);
@@ -96,7 +105,7 @@ final class Archiver extends RetryingSender {
     private void archive() throws IOException {
         source.checkLeads();
         ShardDescriptor shard = source.shard().descriptor();
-        Archive archive = Archive.open(stores.apply(target.place()), shard.shard(), shard.application());
+        Archive archive = Archive.open(config.openArchive(target.place()), shard.shard(), shard.application());
         ArchiveManifest manifest = archive.manifest();
         if (manifest.version() == 0 && wasBegun()) {
             throw new StandbyLostException("the archive at " + target.place()
@@ -130,6 +139,7 @@ final class Archiver extends RetryingSender {
             source.checkLeads();
             oldestBase = archive.manifest().oldestBase();
             Optional<Gathered> gathered = gather(archive, next);
+            config.checkArchivePlace(target.place());
             if (gathered.isPresent() && !gathered.get().isEmpty()) {
                 if (!write(archive, gathered.get())) {
                     return;
@@ -245,6 +255,7 @@ final class Archiver extends RetryingSender {
         if (System.nanoTime() - checkedNanos >= CHECK.toNanos()) {
             checkedNanos = System.nanoTime();
             checkFailed = failures == 0;
+            config.checkArchivePlace(target.place());
             archive.checkPresent();
             checkFailed = false;
         }

@@ -1,9 +1,12 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
@@ -15,9 +18,13 @@ import java.util.function.Function;
  * @param archives opens the archive at a place
  * @param promoteAfter standbys that this node leads take the place of their primary once that was silent for so long; empty if only an operator
  *     promotes them
+ * @param archivePlaces the directories and S3 prefixes at or below which this node writes and reads archives; absent for any place
  */
 public record ShippingConfig(
-        Optional<HttpShipping> http, Function<String, ArchiveStore> archives, Optional<Duration> promoteAfter) {
+        Optional<HttpShipping> http,
+        Function<String, ArchiveStore> archives,
+        Optional<Duration> promoteAfter,
+        Optional<List<String>> archivePlaces) {
     /** No standbys over HTTP, archives in directories only, as they are, and nobody is promoted by itself. */
     public static final ShippingConfig NONE =
             new ShippingConfig(Optional.empty(), place -> new DirectoryArchiveStore(Path.of(place)), Optional.empty());
@@ -27,6 +34,49 @@ public record ShippingConfig(
         Objects.requireNonNull(archives, "archives");
         if (promoteAfter.filter(after -> after.toMillis() < 1).isPresent()) {
             throw new IllegalArgumentException("promoteAfter of " + promoteAfter.get());
+        }
+        archivePlaces = archivePlaces.map(List::copyOf);
+        archivePlaces.ifPresent(places -> places.forEach(AllowedPlaces::checkForm));
+    }
+
+    /** One that allows archives at any place. */
+    public ShippingConfig(
+            Optional<HttpShipping> http, Function<String, ArchiveStore> archives, Optional<Duration> promoteAfter) {
+        this(http, archives, promoteAfter, Optional.empty());
+    }
+
+    /** Returns the same with archives only at or below these places. */
+    public ShippingConfig withArchivePlaces(List<String> places) {
+        return new ShippingConfig(http, archives, promoteAfter, Optional.of(places));
+    }
+
+    /**
+     * Opens the archive at a place that a remote caller or a shard's log names.
+     *
+     * @throws PlaceRefusedException as {@link #checkArchivePlace} does
+     */
+    public ArchiveStore openArchive(String place) {
+        checkArchivePlace(place);
+        return archives.apply(place);
+    }
+
+    /**
+     * Checks a place. Symbolic links are resolved, so the result may change while the node runs. Blocking.
+     *
+     * @throws PlaceRefusedException unless the place is allowed
+     */
+    public void checkArchivePlace(String place) {
+        try {
+            if (archivePlaces.isPresent() && !AllowedPlaces.allow(archivePlaces.get(), place)) {
+                List<String> allowed = archivePlaces.get();
+                throw new PlaceRefusedException(
+                        place,
+                        allowed.isEmpty() ? "they list no place" : "they list only " + String.join(", ", allowed));
+            }
+        } catch (IllegalArgumentException e) {
+            throw new PlaceRefusedException(place, e.getMessage(), e);
+        } catch (IOException e) {
+            throw new PlaceRefusedException(place, "its path cannot be resolved (" + e + ")", e);
         }
     }
 }

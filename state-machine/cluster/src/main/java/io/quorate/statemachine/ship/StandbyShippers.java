@@ -175,10 +175,17 @@ public final class StandbyShippers implements AutoCloseable {
         }
     }
 
+    /** @throws PlaceRefusedException if the target of a slot is an archive at a place that this node must not use */
+    public void checkPlace(String target) {
+        if (ArchiveTarget.isOne(target)) {
+            config.checkArchivePlace(ArchiveTarget.parse(target).place());
+        }
+    }
+
     private SlotSender begin(SlotSource source, Slot.Condition condition) {
         SlotSender sender;
         if (ArchiveTarget.isOne(source.target())) {
-            sender = new Archiver(source, config.archives(), BACKOFF, random.nextLong(), threads);
+            sender = new Archiver(source, config, BACKOFF, random.nextLong(), threads);
         } else if (condition == Slot.Condition.ACTIVE) {
             sender = new StandbyShipper(source, connect, introductions, BACKOFF, random.nextLong(), threads);
         } else {

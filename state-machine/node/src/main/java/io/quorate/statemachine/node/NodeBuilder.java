@@ -17,6 +17,7 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.Closeable;
 import java.io.IOException;
@@ -52,6 +53,7 @@ public final class NodeBuilder {
     private long checkpointBytes = NodeConfig.DEFAULT_CHECKPOINT_BYTES;
     private long diskReserveBytes = NodeConfig.DEFAULT_DISK_RESERVE_BYTES;
     private ShippingConfig shipping = ShippingConfig.NONE;
+    private Optional<List<String>> archivePlaces = Optional.empty();
     private MembershipPreset membership = MembershipPreset.LAN;
     private List<String> initialPeers = List.of();
     private final List<BootstrapPlan.InitialShard> initialShards = new ArrayList<>();
@@ -209,6 +211,18 @@ public final class NodeBuilder {
         return this;
     }
 
+    /**
+     * Lets this node write and read archives only at or below these places, whoever tells it to. By default it uses any place.
+     *
+     * @param places absolute directories, or {@code s3://bucket/prefix}; empty to allow no archive
+     * @throws IllegalArgumentException if one of them has another form
+     */
+    public NodeBuilder archivePlaces(List<String> places) {
+        places.forEach(AllowedPlaces::checkForm);
+        this.archivePlaces = Optional.of(List.copyOf(places));
+        return this;
+    }
+
     /** Sets the timings of the membership protocol; the default is {@link MembershipPreset#LAN}. */
     public NodeBuilder membership(MembershipPreset preset) {
         this.membership = Objects.requireNonNull(preset, "preset");
@@ -245,7 +259,7 @@ public final class NodeBuilder {
     }
 
     public ShippingConfig shipping() {
-        return shipping;
+        return archivePlaces.map(shipping::withArchivePlaces).orElse(shipping);
     }
 
     public MembershipPreset membership() {
@@ -289,7 +303,7 @@ public final class NodeBuilder {
                 checkpointBytes,
                 diskReserveBytes,
                 tls,
-                shipping,
+                shipping(),
                 membership,
                 seeds,
                 access);

@@ -271,7 +271,7 @@ public final class QuorateNode implements AutoCloseable {
         this.operations = new NodeOperations(
                 new Self(),
                 config.applications(),
-                new PreloadOperations(config.shipping().archives()),
+                new PreloadOperations(config.shipping()::openArchive),
                 shippers,
                 access);
         operations.expect(extras.modules());

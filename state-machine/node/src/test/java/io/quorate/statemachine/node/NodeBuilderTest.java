@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.kv.KvApplication;
@@ -32,6 +33,14 @@ class NodeBuilderTest {
 
         assertThat(builder.config(STORES).applications().names()).containsExactly("kv", "log");
         assertThat(builder.applications(lan.applications()).config(STORES)).isEqualTo(lan);
+    }
+
+    @Test
+    void thePlacesOfArchivesOutlastALaterShippingConfiguration() {
+        builder.archivePlaces(List.of("s3://bucket/archive")).shipping(ShippingConfig.NONE);
+
+        assertThat(builder.config(STORES).shipping().archivePlaces()).contains(List.of("s3://bucket/archive"));
+        assertThatIllegalArgumentException().isThrownBy(() -> builder.archivePlaces(List.of("relative")));
     }
 
     @Test

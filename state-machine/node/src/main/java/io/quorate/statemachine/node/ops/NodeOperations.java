@@ -215,7 +215,7 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
         onShard(
                 LogOps.CHANGE_SLOT,
-                (shard, request, timeout) -> SlotOperations.change(shard, request, timeout, node.lineage()));
+                (shard, request, timeout) -> SlotOperations.change(shard, request, timeout, node.lineage(), shippers));
         onShard(LogOps.OBJECTS, ObjectOperations::list);
         onShard(LogOps.CHANGE_OBJECT, ObjectOperations::change);
         onShard(

@@ -11,6 +11,7 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.PlaceRefusedException;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -72,7 +73,11 @@ public final class SlotOperations {
     }
 
     static Logged change(
-            HostedShard shard, LogOps.SlotChange request, Duration timeout, Optional<LineageKeeper> lineage) {
+            HostedShard shard,
+            LogOps.SlotChange request,
+            Duration timeout,
+            Optional<LineageKeeper> lineage,
+            StandbyShippers shippers) {
         VersionOperations.checkLeads(shard);
         SlotCommand command = DescriptorJson.parse(() -> new SlotCommand(
                 Operation.valueOf(request.operation().toUpperCase(Locale.ROOT)),
@@ -81,6 +86,11 @@ public final class SlotOperations {
                 request.maxBytes(),
                 target(request.target()),
                 request.awaited()));
+        try {
+            shippers.checkPlace(command.target());
+        } catch (PlaceRefusedException e) {
+            throw new AdminException("REFUSED", e.getMessage(), e);
+        }
         AppendOutcome outcome = shard.changeSlot(command, timeout).join();
         long lsn = outcome instanceof AppendOutcome.Committed logged && existsAsAsked(shard, command)
                 ? logged.lsn().value()
