@@ -149,7 +149,7 @@ class BackupScheduleTest {
             assertThat(CommandRun.of("backup", "delete", mount.toString(), "--number", "1")
                             .status())
                     .isEqualTo(ExitCode.USAGE.status());
-            CommandRun.run("backup delete " + mount + " --number 1 --force --yes");
+            cluster.run("backup delete " + mount + " --number 1 --force --yes --by-cluster");
             assertThat(Backups.in(mount).list())
                     .extracting(BackupInfo::number)
                     .doesNotContain(1)

@@ -51,6 +51,9 @@ final class BackupRestore {
      */
     List<Step> plan() {
         List<SavedShard> chosen = chosen(backup, scope.shards());
+        if (admin.cluster().isEmpty()) {
+            calls.nodes(calls.deadline()); // The first answer names the cluster.
+        }
         BackupHold hold = BackupHold.ofRestore(
                 backup.place(),
                 backup.number(),

@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -35,7 +36,10 @@ final class ScheduleFindings {
                 found.add(finding(
                         Code.BACKUP_DAMAGED,
                         named(report.damaged()) + " in " + place + " cannot be restored: "
-                                + report.damage().orElse(""),
+                                + report.damage().orElse("")
+                                + (Collections.disjoint(report.damaged(), report.lastCopies())
+                                        ? ""
+                                        : "; what is left may be the last copy of writes that the cluster no longer has"),
                         NextAction.WAIT,
                         NextAction.INSPECT,
                         delete(place, report.damaged())));
@@ -49,8 +53,7 @@ final class ScheduleFindings {
                         Code.BACKUP_RETAINED,
                         named(lastCopies) + " in " + place + " may hold writes to " + some(report.lastCopyOf())
                                 + " that the cluster no longer has, and will not expire",
-                        NextAction.INSPECT,
-                        delete(place, lastCopies)));
+                        NextAction.INSPECT));
             }
             report.undeleted()
                     .ifPresent(why -> found.add(finding(
@@ -92,7 +95,8 @@ final class ScheduleFindings {
                 "delete",
                 place,
                 "--number",
-                numbers.stream().map(String::valueOf).collect(Collectors.joining(",")));
+                numbers.stream().map(String::valueOf).collect(Collectors.joining(",")),
+                "--by-cluster");
     }
 
     private static ClusterFinding finding(Code code, String message, NextAction... actions) {

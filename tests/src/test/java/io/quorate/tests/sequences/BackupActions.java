@@ -27,6 +27,12 @@ final class BackupActions {
                     BackupActions::whenWhole,
                     (world, step) -> backUp(world, "backup", BackupActions::create)),
             new Action(
+                    "replace-backup",
+                    Feature.BACKUP,
+                    2,
+                    BackupActions::whenWhole,
+                    (world, step) -> backUp(world, "backup", BackupActions::replace)),
+            new Action(
                     "schedule-backups",
                     Feature.BACKUP,
                     4,
@@ -72,6 +78,15 @@ final class BackupActions {
     private static boolean create(World world, Path place) {
         Reply reply = world.run(world.main, "backup create %s", place);
         return (reply.code() == Reply.KILLED ? world.run(world.main, "backup create %s", place) : reply).ok();
+    }
+
+    /** Deleting the older of two backups must leave the newer one whole, even if the command is killed. */
+    private static boolean replace(World world, Path place) {
+        if (!create(world, place) || !create(world, place)) {
+            return false;
+        }
+        world.run(world.main, "backup delete %s --number 1 --yes", place);
+        return true;
     }
 
     /** The first run begins at once, and the next after the sequence has ended. The operator removes a schedule whose run fails. */

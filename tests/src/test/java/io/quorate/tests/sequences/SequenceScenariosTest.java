@@ -19,7 +19,7 @@ class SequenceScenariosTest {
     void shardsAreRestoredFromBackupsInPlace() {
         check(
                 "backup",
-                "init 2 2; create s paxos a1,a2 own; create t gossip a1,a2; backup; restore-backup s; restore-backup t; restore-backup t");
+                "init 2 2; create s paxos a1,a2 own; create t gossip a1,a2; backup; restore-backup s; restore-backup t; replace-backup; restore-backup t");
     }
 
     @Test

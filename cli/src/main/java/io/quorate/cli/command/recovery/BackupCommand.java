@@ -16,6 +16,7 @@ import io.quorate.failover.backup.BackupJob;
 import io.quorate.failover.backup.BackupListener;
 import io.quorate.failover.backup.BackupResult;
 import io.quorate.failover.backup.Backups;
+import io.quorate.failover.backup.ClusterPlaces;
 import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.topology.ClusterId;
@@ -153,7 +154,7 @@ public final class BackupCommand extends CommandGroup {
                 paramLabel = "PLACE",
                 converter = Converters.Place.class,
                 description = "A directory, or s3://bucket/prefix.")
-        private String place;
+        String place;
 
         @Mixin
         ArchiveOptions storage;
@@ -286,7 +287,7 @@ public final class BackupCommand extends CommandGroup {
             description = {
                 "Deletes backups, except for the objects that other backups share.",
                 "",
-                "It needs no cluster, and may run beside a schedule."
+                "It may run beside a schedule, and needs a cluster only with --by-cluster."
             },
             footer = "  quorate backup delete /mnt/backups --number 1,2 --yes")
     static final class Delete extends OnPlace {
@@ -305,15 +306,28 @@ public final class BackupCommand extends CommandGroup {
                         "Also delete a backup that is in use or unfinished, and end a scheduled run that is under way.")
         private boolean force;
 
+        @Option(
+                names = "--by-cluster",
+                description = "Let the cluster delete them, with the nodes' credentials and key.")
+        private boolean byCluster;
+
+        @Mixin
+        private ClusterOptions cluster;
+
         @Option(names = "--yes", description = "Do not ask whether the backups may be deleted.")
         private boolean confirmed;
 
         @Override
         public Integer call() {
             List<Integer> distinct = numbers.stream().distinct().sorted().toList();
-            Backups backups = backups();
             Confirmation.of(output).require(confirmed, named(distinct) + " will be deleted permanently");
-            backups.delete(distinct, force);
+            if (byCluster) {
+                cluster.admin(output::progress, admin -> new ClusterPlaces(admin)
+                                .delete(ArchiveOptions.forNodes(place), distinct, force))
+                        .forEach(new Progress(output)::warning);
+            } else {
+                backups().delete(distinct, force);
+            }
             output.print(AdminJson.write(new Deleted(distinct)), "deleted " + named(distinct));
             return ExitCode.OK.status();
         }

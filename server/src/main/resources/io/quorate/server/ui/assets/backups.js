@@ -12,9 +12,15 @@ export function backupsSection(answer) {
     "Backups",
     [],
     !answer && empty("The metadata leader has not reported the backup schedule."),
-    answer && !schedule && empty("The cluster has no backup schedule. To set one, run", "quorate backup schedule PLACE"),
+    answer &&
+      !schedule &&
+      empty("The cluster has no backup schedule. To set one, run", "quorate backup schedule PLACE"),
     schedule &&
-      h("p.muted", {}, `To ${schedule.place} every ${duration(schedule.everyMillis)}, keeping ${number(schedule.keep)}`),
+      h(
+        "p.muted",
+        {},
+        `To ${schedule.place} every ${duration(schedule.everyMillis)}, keeping ${number(schedule.keep)}`,
+      ),
     schedule && foldedList("backups", [...backups].reverse(), backupItem),
   );
 }
