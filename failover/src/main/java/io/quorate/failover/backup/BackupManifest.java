@@ -51,7 +51,7 @@ record BackupManifest(
      * Where a scheduled backup stands among those of its cluster.
      *
      * @param series changes when the cluster's metadata has gone back in time, because its shards may have done so too
-     * @param sequence counts the commits
+     * @param sequence counts the commits since the schedule was last set
      */
     record Succession(long series, long sequence) {
         static final Succession NONE = new Succession(0, 0);
@@ -121,7 +121,7 @@ record BackupManifest(
             int crc32c,
             @IfSet long sinceMillis) {}
 
-    BackupManifest following(Succession order) {
+    BackupManifest following(Succession order, Optional<ScheduleDeclaration> declared) {
         return new BackupManifest(
                 id,
                 cluster,
@@ -133,7 +133,7 @@ record BackupManifest(
                 lineage,
                 gaps,
                 scheduled,
-                schedule,
+                declared,
                 Optional.of(order));
     }
 

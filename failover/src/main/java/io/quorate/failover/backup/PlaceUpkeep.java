@@ -4,9 +4,11 @@ import io.quorate.failover.backup.PlaceSurvey.State;
 import io.quorate.failover.backup.ScheduleLedger.PlaceReport;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -107,7 +109,7 @@ final class PlaceUpkeep {
             expired.addAll(plan.expired());
             expired.addAll(leftovers(survey, plan, damage.keySet()));
             PlaceSweep sweep = new PlaceSweep(survey, cluster.nowMillis());
-            sweep.run(expired, plan.firstKept(), Set.copyOf(before.lastCopies()));
+            sweep.run(expired, plan.firstKept(), before.watched());
             undeleted = sweep.failure();
         }
         damage.keySet().removeAll(expired);
@@ -131,6 +133,7 @@ final class PlaceUpkeep {
     private static void pinLostFiles(
             PlaceSurvey survey, List<SurveyedBackup> own, List<PossibleLoss> losses, long nowMillis)
             throws IOException {
+        Set<Integer> pinned = new HashSet<>();
         for (PossibleLoss loss : losses) {
             Optional<SurveyedBackup> holder = own.stream()
                     .filter(backup -> backup.isGood() && backup.info().started().toEpochMilli() <= loss.timeMillis())
@@ -140,7 +143,9 @@ final class PlaceUpkeep {
                                     loss.file().filter(shard.files()::contains).isPresent())
                             .isPresent())
                     .reduce((older, newer) -> newer);
-            if (holder.isPresent() && !holder.get().isPinned()) {
+            if (holder.isPresent()
+                    && !holder.get().isPinned()
+                    && pinned.add(holder.get().number())) {
                 survey.write(new PlaceNote(
                         holder.get().number(),
                         PlaceNote.Kind.PINNED,
@@ -167,7 +172,7 @@ final class PlaceUpkeep {
         own.stream().filter(SurveyedBackup::isGood).forEach(backup -> due.add(backup.number()));
         Set<Integer> recent = due.descendingSet().stream().limit(keep).collect(Collectors.toSet());
         gone.stream()
-                .filter(number -> recent.contains(number) || before.lastCopies().contains(number))
+                .filter(number -> recent.contains(number) || before.watched().contains(number))
                 .forEach(number -> damage.put(
                         number, "it has vanished from the place; check the storage and its lifecycle rules"));
         return damage;
@@ -190,18 +195,23 @@ final class PlaceUpkeep {
             Optional<String> unread,
             Optional<String> undeleted) {
         SortedSet<Integer> expected = new TreeSet<>(damage.keySet());
-        kept.forEach(found -> expected.add(found.backup().number()));
-        SortedSet<Integer> lastCopies = new TreeSet<>(plan.lastCopies().keySet());
-        before.lastCopies().stream().filter(damage::containsKey).forEach(lastCopies::add);
+        SortedMap<Integer, List<ShardId>> lastCopies = new TreeMap<>(plan.lastCopies());
+        SortedSet<Integer> lostCopies = new TreeSet<>(before.watched());
+        lostCopies.retainAll(damage.keySet());
+        for (BackupCondition found : kept) {
+            expected.add(found.backup().number());
+            lostCopies.remove(found.backup().number());
+            if (found.damage().isPresent() && !found.lastCopyOf().isEmpty()) {
+                lastCopies.put(found.backup().number(), found.lastCopyOf());
+            }
+        }
         return new PlaceReport(
                 List.copyOf(expected),
                 List.copyOf(damage.keySet()),
                 damage.isEmpty() ? Optional.empty() : Optional.of(damage.get(damage.lastKey())),
-                List.copyOf(lastCopies),
-                plan.lastCopies().values().stream()
-                        .flatMap(List::stream)
-                        .distinct()
-                        .toList(),
+                List.copyOf(lastCopies.keySet()),
+                lastCopies.values().stream().flatMap(List::stream).distinct().toList(),
+                List.copyOf(lostCopies),
                 unread,
                 before.unwritable(),
                 undeleted);

@@ -6,7 +6,6 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -33,25 +32,13 @@ final class ScheduleFindings {
                             NextAction.INSPECT,
                             NextAction.run("backup", "schedule", "{place}"))));
             if (!report.damaged().isEmpty()) {
-                found.add(finding(
-                        Code.BACKUP_DAMAGED,
-                        named(report.damaged()) + " in " + place + " cannot be restored: "
-                                + report.damage().orElse("")
-                                + (Collections.disjoint(report.damaged(), report.lastCopies())
-                                        ? ""
-                                        : "; what is left may be the last copy of writes that the cluster no longer has"),
-                        NextAction.WAIT,
-                        NextAction.INSPECT,
-                        delete(place, report.damaged())));
+                found.add(damaged(place, report));
             }
             overdue(schedule, nowMillis).ifPresent(found::add);
-            List<Integer> lastCopies = report.lastCopies().stream()
-                    .filter(number -> !report.damaged().contains(number))
-                    .toList();
-            if (!lastCopies.isEmpty()) {
+            if (!report.lastCopies().isEmpty()) {
                 found.add(finding(
                         Code.BACKUP_RETAINED,
-                        named(lastCopies) + " in " + place + " may hold writes to " + some(report.lastCopyOf())
+                        named(report.lastCopies()) + " in " + place + " may hold writes to " + some(report.lastCopyOf())
                                 + " that the cluster no longer has, and will not expire",
                         NextAction.INSPECT));
             }
@@ -78,6 +65,22 @@ final class ScheduleFindings {
                                         ? ""
                                         : ": " + status.problems().get(0))))
                 .filter(any -> status.overdue());
+    }
+
+    /** The intact shards of a damaged backup can be restored, so the deletion of a last copy is not advised. */
+    private static ClusterFinding damaged(String place, PlaceReport report) {
+        List<Integer> replaced = report.damaged().stream()
+                .filter(number -> !report.lastCopies().contains(number))
+                .toList();
+        String message = named(report.damaged()) + " in " + place + " cannot be restored as a whole: "
+                + report.damage().orElse("")
+                + (replaced.equals(report.damaged())
+                        ? ""
+                        : "; the rest may be the last copy of writes to " + some(report.lastCopyOf())
+                                + ", so first try 'quorate backup restore --only'");
+        return replaced.isEmpty()
+                ? finding(Code.BACKUP_DAMAGED, message, NextAction.WAIT, NextAction.INSPECT)
+                : finding(Code.BACKUP_DAMAGED, message, NextAction.WAIT, NextAction.INSPECT, delete(place, replaced));
     }
 
     private static ClusterFinding unscheduled(ScheduleOps.Wanted wanted) {

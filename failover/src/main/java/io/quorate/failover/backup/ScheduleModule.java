@@ -13,6 +13,7 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Future;
@@ -122,12 +123,15 @@ final class ScheduleModule implements NodeModule {
 
     private static ScheduleOps.Permit confirm(MetadataShard metadata, ScheduleOps.Confirm seen) {
         seen.declared().ifPresent(ScheduleModule::checked);
-        return ScheduleDocuments.change(metadata, state -> state.reconcile(seen, System.currentTimeMillis()))
-                .permit(
-                        seen.schedule(),
-                        metadata.list(LossOps.PREFIX).values().stream()
-                                .map(json -> AdminJson.read(json, PossibleLoss.class))
-                                .toList());
+        ScheduleState state =
+                ScheduleDocuments.change(metadata, before -> before.reconcile(seen, System.currentTimeMillis()));
+        List<PossibleLoss> losses = new ArrayList<>();
+        metadata.get(LossOps.LOST_FILES)
+                .ifPresent(json ->
+                        losses.addAll(AdminJson.read(json, LossOps.Losses.class).losses()));
+        // Release 0.4 has recorded a loss only here.
+        metadata.list(LossOps.PREFIX).values().forEach(json -> losses.add(AdminJson.read(json, PossibleLoss.class)));
+        return state.permit(seen.schedule(), losses);
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.quorate.failover.backup;
 
-import io.quorate.failover.backup.BackupManifest.Succession;
 import io.quorate.failover.backup.ScheduleLedger.PlaceReport;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.service.AdminException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
 
 /** The two documents of the schedule in the metadata, and the rules by which they change. Pure. */
@@ -56,7 +56,7 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
                 new ScheduleLedger(
                         other.millis(),
                         ledger.series(),
-                        ledger.sequence(),
+                        ledger.commits(),
                         Optional.empty(),
                         samePlace ? ledger.place().confirmed() : PlaceReport.NONE));
     }
@@ -70,7 +70,7 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
                         new ScheduleLedger(
                                 ledger.declaredMillis(),
                                 ledger.series(),
-                                ledger.sequence(),
+                                ledger.commits(),
                                 original.wanted(),
                                 ledger.place()));
     }
@@ -81,14 +81,23 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
      */
     ScheduleState reconcile(ScheduleOps.Confirm seen, long nowMillis) {
         ScheduleState known = this;
-        if (has(seen.schedule()) && seen.sequence() > ledger.sequence()) {
+        Optional<UUID> marker = seen.declared()
+                .flatMap(ScheduleDeclaration::wanted)
+                .map(wanted -> wanted.marker().id());
+        if (has(seen.schedule()) && marker.isPresent() && seen.sequence() > ledger.commitsOf(marker.get())) {
             long series = Math.max(nowMillis, Math.max(ledger.series(), seen.series()) + 1);
-            known = in(new Succession(series, seen.sequence()));
-            known = seen.declared().map(known::adopt).orElse(known);
+            known = new ScheduleState(
+                            schedule, ledger.with(series, new ScheduleLedger.Commits(marker.get(), seen.sequence())))
+                    .adopt(seen.declared().get());
         }
-        return seen.commits() && known.has(seen.schedule())
-                ? known.in(new Succession(known.ledger.series(), known.ledger.sequence() + 1))
-                : known;
+        if (!seen.commits() || !known.has(seen.schedule())) {
+            return known;
+        }
+        UUID own = seen.schedule().marker().id();
+        return new ScheduleState(
+                known.schedule,
+                known.ledger.with(
+                        known.ledger.series(), new ScheduleLedger.Commits(own, known.ledger.commitsOf(own) + 1)));
     }
 
     /** @throws AdminException {@code REFUSED} if the cluster has another schedule, or none */
@@ -96,14 +105,8 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
         if (!has(wanted)) {
             throw new AdminException("REFUSED", "the schedule has changed");
         }
-        return new ScheduleOps.Permit(ledger.series(), ledger.sequence(), losses);
-    }
-
-    private ScheduleState in(Succession order) {
-        return new ScheduleState(
-                schedule,
-                new ScheduleLedger(
-                        ledger.declaredMillis(), order.series(), order.sequence(), ledger.lapsed(), ledger.place()));
+        return new ScheduleOps.Permit(
+                ledger.series(), ledger.commitsOf(wanted.marker().id()), losses);
     }
 
     ScheduleState withSchedule(UnaryOperator<StoredSchedule> change) {

@@ -61,7 +61,8 @@ final class ScheduledRun {
                     previous.flatMap(BackupManifest::succession).orElse(BackupManifest.Succession.NONE),
                     previous.flatMap(BackupManifest::schedule),
                     true));
-            manifest = copied.following(new BackupManifest.Succession(permit.series(), permit.sequence()));
+            manifest = copied.following(
+                    new BackupManifest.Succession(permit.series(), permit.sequence()), state.declaration());
         } catch (IOException | RuntimeException e) {
             release(place, number);
             throw e;

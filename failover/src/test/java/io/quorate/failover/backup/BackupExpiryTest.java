@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchiveStore;
@@ -235,8 +236,6 @@ class BackupExpiryTest {
                 image -> {
                     cluster.losses.add(
                             new PossibleLoss("lost", CARTS, Optional.empty(), Optional.of("file"), "", clock.get()));
-                    cluster.work();
-                    cluster.losses.clear();
                     cluster.files.clear();
                 });
         for (Consumer<ModelCluster.Image> loss : losses) {
@@ -260,6 +259,47 @@ class BackupExpiryTest {
             assertThat(goodBackups()).containsExactly(6);
             assertThat(cluster.codes()).isEmpty();
         }
+    }
+
+    @Test
+    void aRollbackIsNoticedEvenAfterMoreCommitsElsewhere() throws IOException {
+        start(1, 1);
+        ModelCluster.Image image = cluster.image();
+        run(1);
+        cluster.rollBack(image);
+
+        Map<String, Bytes> unmounted = new HashMap<>(memory.objects);
+        memory.objects.clear();
+        cluster.schedule(1);
+        run(4);
+        memory.objects.clear();
+        memory.objects.putAll(unmounted);
+        cluster.schedule(1);
+        run(2);
+
+        assertThat(goodBackups()).contains(2);
+    }
+
+    @Test
+    void aDamagedLastCopyIsReportedAsOneAndItsDeletionIsNotAdvised() throws IOException {
+        start(1, 0);
+        cluster.write(CARTS);
+        run(1);
+        cluster.remove(CARTS);
+        run(2);
+        memory.objects.remove("backup-1/data/orders.1/outline/0");
+
+        cluster.work();
+
+        assertThat(cluster.codes()).containsExactly("backup_damaged", "backup_retained");
+        assertThat(cluster.findings().stream().flatMap(finding -> finding.actions().stream()))
+                .noneMatch(NextAction::givesUpData);
+
+        memory.objects.keySet().removeIf(name -> name.startsWith("backup-1/"));
+        run(3);
+        assertThat(cluster.metadata.ledger().place().damaged())
+                .as("after it has vanished")
+                .containsExactly(1);
     }
 
     @Test

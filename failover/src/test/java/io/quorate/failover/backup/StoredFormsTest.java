@@ -3,9 +3,11 @@ package io.quorate.failover.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -48,13 +50,16 @@ class StoredFormsTest {
                 Optional.of("a"),
                 List.of(1),
                 List.of(ORDERS),
+                List.of(3),
                 Optional.of("b"),
                 Optional.of("c"),
                 Optional.of("d"));
-        assertStoredAs(new ScheduleLedger(5, 6, 7, Optional.of(WANTED), report), """
-                {"declaredMillis":5,"series":6,"sequence":7,"lapsed":{"marker":{"id":"00000000-0000-0001-0000-000000000002",
+        assertStoredAs(
+                new ScheduleLedger(5, 6, List.of(new ScheduleLedger.Commits(ID, 7)), Optional.of(WANTED), report), """
+                {"declaredMillis":5,"series":6,"commits":[{"marker":"00000000-0000-0001-0000-000000000002","count":7}],
+                "lapsed":{"marker":{"id":"00000000-0000-0001-0000-000000000002",
                 "place":"/b"},"everyMillis":1000,"keep":24},"place":{"kept":[1,2],"damaged":[2],"damage":"a","lastCopies":[1],
-                "lastCopyOf":["orders"],"unusable":"b","unwritable":"c","undeleted":"d"}}""");
+                "lastCopyOf":["orders"],"lostCopies":[3],"unusable":"b","unwritable":"c","undeleted":"d"}}""");
     }
 
     @Test
@@ -71,6 +76,14 @@ class StoredFormsTest {
                 .isEmpty();
         Files.writeString(file, text.substring(0, 100));
         assertThat(ScheduleCopies.read(file, new ClusterId(ID)).wanted()).isEmpty();
+    }
+
+    @Test
+    void theLostFilesStay() throws IOException {
+        assertStoredAs(
+                new LossOps.Losses(List.of(new PossibleLoss("a", ORDERS, Optional.empty(), Optional.of("f"), "", 5))),
+                """
+                {"losses":[{"id":"a","shard":"orders","file":"f","message":"","timeMillis":5}]}""");
     }
 
     @Test

@@ -17,6 +17,9 @@ import java.util.UUID;
 public final class LossOps {
     public static final String PREFIX = "loss/";
 
+    /** The key of the {@link Losses} that name the latest destroyed files. They outlast their acknowledgement, so that backups keep the files. */
+    public static final String LOST_FILES = "lost-files";
+
     public static final AdminOperation<AdminOperation.Empty, Losses> LIST =
             AdminOperation.read("losses.list", AdminOperation.Empty.class, Losses.class, AdminOperation.Access.STATUS);
 

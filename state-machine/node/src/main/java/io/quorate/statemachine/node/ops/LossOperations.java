@@ -14,18 +14,25 @@ import java.util.stream.Stream;
 
 /** Serves the {@link LossOps} on the metadata's leader, whose status has a finding for each stored loss. Thread-safe. */
 public final class LossOperations {
+    private static final int MAX_LOST_FILES = 256;
+
     private final MetadataNotes<PossibleLoss> stored;
+    private final MetadataNotes<LossOps.Losses> lostFiles;
     private final Supplier<List<PossibleLoss>> unsent;
 
     /** @param unsent the losses that this node has not been able to store in the metadata yet */
     public LossOperations(LocalNode node, Supplier<List<PossibleLoss>> unsent) {
         this.stored = new MetadataNotes<>(node, LossOps.PREFIX, PossibleLoss.class);
+        this.lostFiles = new MetadataNotes<>(node, LossOps.LOST_FILES, LossOps.Losses.class);
         this.unsent = unsent;
     }
 
     public void addTo(NodeOperations operations) {
         operations.serve(LossOps.LIST, request -> new LossOps.Losses(stored.current()));
         operations.serve(LossOps.RECORD, loss -> {
+            if (loss.file().filter(name -> ColdSegment.of(name).isEmpty()).isPresent()) {
+                rememberFile(loss);
+            }
             stored.swap(loss.id(), Optional.empty(), Optional.of(loss));
             return AdminOperation.EMPTY;
         });
@@ -36,6 +43,17 @@ public final class LossOperations {
         operations.status().report(() -> Stream.concat(stored.all().stream(), unsent.get().stream())
                 .map(LossOperations::findingOf)
                 .toList());
+    }
+
+    private synchronized void rememberFile(PossibleLoss loss) {
+        List<PossibleLoss> all =
+                new ArrayList<>(lostFiles.get("").map(LossOps.Losses::losses).orElse(List.of()));
+        if (all.stream().noneMatch(known -> known.id().equals(loss.id()))) {
+            all.add(new PossibleLoss(loss.id(), loss.shard(), Optional.empty(), loss.file(), "", loss.timeMillis()));
+            lostFiles.set(
+                    "",
+                    Optional.of(new LossOps.Losses(all.subList(Math.max(0, all.size() - MAX_LOST_FILES), all.size()))));
+        }
     }
 
     static ClusterFinding findingOf(PossibleLoss loss) {
