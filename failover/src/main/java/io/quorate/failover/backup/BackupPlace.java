@@ -125,7 +125,9 @@ final class BackupPlace {
     /** Releases up to 0.4 let two clusters begin in one place, and then the newest backup may be the wrong cluster's. */
     private void checkUnmixed(StoredBackup newest, NavigableMap<Integer, NavigableSet<String>> all) throws IOException {
         for (int number : all.headMap(newest.number(), false).keySet()) {
-            Optional<ClusterId> other = all.get(number).contains(MANIFEST) ? clusterOf(number) : Optional.empty();
+            Optional<ClusterId> other = all.get(number).contains(MANIFEST)
+                    ? readIfUsable(number).map(backup -> backup.manifest().cluster())
+                    : Optional.empty();
             if (other.filter(newest.manifest().cluster()::equals).isPresent()) {
                 return;
             }
@@ -139,9 +141,10 @@ final class BackupPlace {
         }
     }
 
-    private Optional<ClusterId> clusterOf(int number) throws IOException {
+    /** Returns nothing for an abandoned number, and for a manifest that is missing or damaged. */
+    Optional<StoredBackup> readIfUsable(int number) throws IOException {
         try {
-            return readUnlessAbandoned(number).map(backup -> backup.manifest().cluster());
+            return readUnlessAbandoned(number);
         } catch (UnusableManifestException e) {
             return Optional.empty();
         }

@@ -27,7 +27,7 @@ record ExpiryPlan(List<Integer> expired, SortedMap<Integer, List<ShardId>> lastC
             // A damaged backup never pushes out a good one.
             boolean isRecent = firstKept == 0 && (backup.isGood() || ++damaged <= keep);
             if (!isRecent) {
-                List<ShardId> uncovered = lastCopies(backup, good);
+                List<ShardId> uncovered = backup.uncoveredBy(good);
                 if (!uncovered.isEmpty()) {
                     lastCopies.put(backup.number(), uncovered);
                 } else if (isReplaced(backup, good)) {
@@ -43,17 +43,6 @@ record ExpiryPlan(List<Integer> expired, SortedMap<Integer, List<ShardId>> lastC
             }
         }
         return new ExpiryPlan(expired, lastCopies, firstKept);
-    }
-
-    /** Returns the shards of which a backup may have writes or files that the cluster has lost. */
-    static List<ShardId> lastCopies(SurveyedBackup backup, List<SurveyedBackup> later) {
-        List<ShardId> uncovered = backup.uncoveredBy(later);
-        return uncovered.isEmpty() && backup.isPinned()
-                ? backup.contents().shards().values().stream()
-                        .filter(shard -> !shard.files().isEmpty())
-                        .map(ShardExtent::name)
-                        .toList()
-                : uncovered;
     }
 
     /** A backup gives way only to later ones that are as complete as it is, and that were read back if it was. */

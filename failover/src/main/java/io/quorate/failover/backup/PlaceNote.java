@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.topology.ShardId;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
@@ -11,7 +12,8 @@ import java.util.regex.Pattern;
  * reads all notes, and a full disk usually still takes one.
  *
  * @param millis when the note was written, or when a hold ends
- * @param sinceMillis for a verification, when the object was read that has gone unread for longest; otherwise 0
+ * @param sinceMillis for a verification, when the object was read that has gone unread for longest; for a pin, a hash of the shard's
+ *     name
  * @param id that of the backup's manifest, because an emptied place uses its numbers again; for a hold, that of the holder
  */
 record PlaceNote(int number, Kind kind, long millis, long sinceMillis, UUID id) {
@@ -26,7 +28,7 @@ record PlaceNote(int number, Kind kind, long millis, long sinceMillis, UUID id) 
         DAMAGED,
         /** A restore or a check is reading the backup. */
         HOLD,
-        /** The backup has a striped file that the cluster has lost. */
+        /** The backup has writes or a striped file that the cluster has lost, which later backups do not show. */
         PINNED
     }
 
@@ -39,6 +41,18 @@ record PlaceNote(int number, Kind kind, long millis, long sinceMillis, UUID id) 
                         Long.parseLong(parts.group(3)),
                         Long.parseLong(parts.group(4)),
                         UUID.fromString(parts.group(5))));
+    }
+
+    static PlaceNote pin(int number, UUID id, ShardId shard, long nowMillis) {
+        return new PlaceNote(number, Kind.PINNED, nowMillis, hashOf(shard), id);
+    }
+
+    private static long hashOf(ShardId shard) {
+        return Integer.toUnsignedLong(shard.value().hashCode());
+    }
+
+    boolean pins(ShardId shard) {
+        return kind == Kind.PINNED && sinceMillis == hashOf(shard);
     }
 
     String name() {

@@ -177,7 +177,7 @@ final class PlaceSurvey {
                     backup.verification().map(note -> Instant.ofEpochMilli(note.millis())),
                     backup.damage(),
                     backup.isHeld(nowMillis),
-                    scheduled && !newer.isEmpty() ? ExpiryPlan.lastCopies(backup, newer) : List.of()));
+                    scheduled && !newer.isEmpty() ? backup.uncoveredBy(newer) : List.of()));
             if (scheduled && backup.isGood()) {
                 newer.add(0, backup);
             }

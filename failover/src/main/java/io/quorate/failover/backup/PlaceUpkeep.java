@@ -8,7 +8,6 @@ import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
@@ -133,7 +132,6 @@ final class PlaceUpkeep {
     private static void pinLostFiles(
             PlaceSurvey survey, List<SurveyedBackup> own, List<PossibleLoss> losses, long nowMillis)
             throws IOException {
-        Set<Integer> pinned = new HashSet<>();
         for (PossibleLoss loss : losses) {
             Optional<SurveyedBackup> holder = own.stream()
                     .filter(backup -> backup.isGood() && backup.info().started().toEpochMilli() <= loss.timeMillis())
@@ -144,14 +142,11 @@ final class PlaceUpkeep {
                             .isPresent())
                     .reduce((older, newer) -> newer);
             if (holder.isPresent()
-                    && !holder.get().isPinned()
-                    && pinned.add(holder.get().number())) {
-                survey.write(new PlaceNote(
-                        holder.get().number(),
-                        PlaceNote.Kind.PINNED,
-                        nowMillis,
-                        0,
-                        holder.get().contents().id()));
+                    && survey.notesOf(holder.get().number()).stream()
+                            .noneMatch(note -> note.pins(loss.shard())
+                                    && note.id().equals(holder.get().contents().id()))) {
+                survey.write(PlaceNote.pin(
+                        holder.get().number(), holder.get().contents().id(), loss.shard(), nowMillis));
             }
         }
     }

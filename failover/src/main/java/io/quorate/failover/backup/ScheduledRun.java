@@ -1,11 +1,16 @@
 package io.quorate.failover.backup;
 
+import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Makes one scheduled backup. It may be killed at any point, and may overlap with a run of another node.
@@ -13,7 +18,7 @@ import java.util.Set;
  * <ol>
  *   <li>It claims a number. From then on, no earlier backup loses an object.
  *   <li>It chooses the newest backup to build on, unless that is known to be damaged.
- *   <li>It copies the shards.
+ *   <li>It copies the shards, and pins that backup if one of them has gone back in time.
  *   <li>The metadata confirms the schedule, and counts the commit.
  *   <li>It writes the manifest, which is the point of no return.
  * </ol>
@@ -44,18 +49,15 @@ final class ScheduledRun {
         BackupManifest manifest;
         try {
             PlaceListing listing = PlaceListing.of(place.root());
-            Optional<BackupManifest> previous = Optional.empty();
-            BackupBase base = BackupBase.none(startedMillis);
-            for (int earlier : listing.folders().headMap(number, false).descendingKeySet()) {
-                previous = scheduledBy(cluster.id(), place, earlier, listing);
-                if (previous.isPresent()) {
-                    base = isDamaged(previous.get(), listing)
-                            ? base
-                            : BackupBase.of(previous.get(), listing, startedMillis);
-                    break;
-                }
-            }
+            Optional<StoredBackup> newest = newestBefore(number, cluster.id(), place, listing);
+            Optional<BackupManifest> previous = newest.map(StoredBackup::manifest);
+            BackupBase base = previous.filter(backup -> !isDamaged(backup, listing))
+                    .map(backup -> BackupBase.of(backup, listing, startedMillis))
+                    .orElse(BackupBase.none(startedMillis));
             BackupManifest copied = cluster.copy(place, number, base, report);
+            if (newest.isPresent()) {
+                pinIfWentBack(newest.get(), copied, cluster.nowMillis());
+            }
             ScheduleOps.Permit permit = cluster.confirm(ScheduleOps.Confirm.of(
                     schedule.wanted(),
                     previous.flatMap(BackupManifest::succession).orElse(BackupManifest.Succession.NONE),
@@ -80,19 +82,37 @@ final class ScheduledRun {
         }
     }
 
-    private static Optional<BackupManifest> scheduledBy(
-            ClusterId cluster, BackupPlace place, int number, PlaceListing listing) throws IOException {
-        Set<String> names = listing.folders().get(number);
-        if (!names.contains(BackupPlace.MANIFEST) || names.contains(BackupPlace.EXPIRED)) {
-            return Optional.empty();
+    private static Optional<StoredBackup> newestBefore(
+            int claimed, ClusterId cluster, BackupPlace place, PlaceListing listing) throws IOException {
+        for (int number : listing.folders().headMap(claimed, false).descendingKeySet()) {
+            Set<String> names = listing.folders().get(number);
+            if (names.contains(BackupPlace.MANIFEST) && !names.contains(BackupPlace.EXPIRED)) {
+                Optional<StoredBackup> found = place.readIfUsable(number)
+                        .filter(backup -> backup.manifest().scheduled()
+                                && backup.manifest().cluster().equals(cluster));
+                if (found.isPresent()) {
+                    return found;
+                }
+            }
         }
-        try {
-            return place.readUnlessAbandoned(number)
-                    .map(StoredBackup::manifest)
-                    .filter(manifest ->
-                            manifest.scheduled() && manifest.cluster().equals(cluster));
-        } catch (UnusableManifestException e) {
-            return Optional.empty(); // The check of the place reports it.
+        return Optional.empty();
+    }
+
+    private static void pinIfWentBack(StoredBackup previous, BackupManifest next, long nowMillis) throws IOException {
+        Map<ShardId, SavedShard> now =
+                next.shards().stream().collect(Collectors.toMap(SavedShard::name, shard -> shard));
+        for (SavedShard shard : previous.manifest().shards()) {
+            if (now.containsKey(shard.name()) && ShardExtent.wentBack(shard, now.get(shard.name()))) {
+                previous.place()
+                        .putIfAbsent(
+                                PlaceNote.pin(
+                                                previous.number(),
+                                                previous.manifest().id(),
+                                                shard.name(),
+                                                nowMillis)
+                                        .name(),
+                                Bytes.EMPTY);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -85,7 +86,7 @@ final class ShardBackup {
             return new SavedShard(shard, false, copyGossipState(shard), List.of(), Optional.empty(), List.of());
         }
         Optional<SavedState> state =
-                copyState(shard, () -> calls.locateLeader(shard).address());
+                copyState(shard, () -> calls.locateLeader(shard).address()).map(saved -> withChain(saved, name));
         StripedObjects.Listing objects = calls.onLeader(
                         LogOps.OBJECTS,
                         new LogOps.ObjectQuery(name, shard.groupId().toString(), Optional.empty(), true))
@@ -95,6 +96,20 @@ final class ShardBackup {
                 .toList();
         return new SavedShard(
                 shard, status.isStandby(), state, copyFiles(shard, UserFiles.of(objects)), objects.tiering(), slots);
+    }
+
+    private SavedState withChain(SavedState state, ShardId shard) {
+        try {
+            return state.position()
+                    .map(position -> state.at(position.with(calls.onLeader(BackupOps.CHAIN, new LogOps.Of(shard))
+                            .encoded())))
+                    .orElse(state);
+        } catch (AdminException e) {
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+            return state;
+        }
     }
 
     private Optional<SavedState> copyState(ShardDescriptor shard, Supplier<String> source) throws IOException {

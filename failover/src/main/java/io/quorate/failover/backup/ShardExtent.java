@@ -4,7 +4,10 @@ import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.replica.LogChain;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.VersionVector;
@@ -30,19 +33,29 @@ record ShardExtent(
      *
      * @param atLeast the writes of a gossip shard that the state has for certain, by origin
      * @param atMost those that it may have
+     * @param chain the {@link LogChain} of a Raft or Paxos shard just after the copy
      */
     record Position(
             Optional<LogHistory> history,
             long lsn,
             @IfSet Map<String, Long> atLeast,
-            @IfSet Map<String, Long> atMost) {
+            @IfSet Map<String, Long> atMost,
+            Optional<Bytes> chain) {
 
         static Position of(ShippedState.Copy copy) {
-            return new Position(Optional.of(copy.history()), copy.lsn().value(), Map.of(), Map.of());
+            return new Position(Optional.of(copy.history()), copy.lsn().value(), Map.of(), Map.of(), Optional.empty());
         }
 
         static Position between(VersionVector before, VersionVector after) {
-            return new Position(Optional.empty(), 0, byOrigin(before), byOrigin(after));
+            return new Position(Optional.empty(), 0, byOrigin(before), byOrigin(after), Optional.empty());
+        }
+
+        Position with(Optional<Bytes> checksums) {
+            return new Position(history, lsn, atLeast, atMost, checksums);
+        }
+
+        private Optional<LogChain> decodedChain() {
+            return chain.map(bytes -> Decoder.decode("the checksums of a log", bytes, LogChain::read));
         }
 
         private static Map<String, Long> byOrigin(VersionVector vector) {
@@ -57,8 +70,30 @@ record ShardExtent(
                 shard.descriptor().groupId(),
                 shard.descriptor().chunkGroupId(),
                 shard.state().isPresent(),
-                shard.state().flatMap(SavedState::position),
+                shard.state().flatMap(SavedState::position).map(position -> position.with(Optional.empty())),
                 shard.files().stream().map(SavedFile::name).collect(Collectors.toUnmodifiableSet()));
+    }
+
+    /**
+     * Returns whether all replicas of a shard went back in time between two backups, as to disk images. Its history does not show that,
+     * and only the next backup can tell, because the log grows again and its checksums reach back only so far.
+     */
+    static boolean wentBack(SavedShard earlier, SavedShard next) {
+        Optional<Position> before = earlier.state()
+                .flatMap(SavedState::position)
+                .filter(position -> position.history().isPresent());
+        if (before.isEmpty()
+                || !earlier.descriptor().groupId().equals(next.descriptor().groupId())) {
+            return false;
+        }
+        return next.state()
+                .flatMap(SavedState::position)
+                .map(after -> after.lsn() < before.get().lsn()
+                        || before.get()
+                                .decodedChain()
+                                .flatMap(old -> after.decodedChain().filter(old::contradicts))
+                                .isPresent())
+                .orElse(true);
     }
 
     /** Returns whether the shards of a later backup prove to have applied every write of this one. */
@@ -72,12 +107,17 @@ record ShardExtent(
                 && (same.chunkGroup.equals(chunkGroup) || same.files.containsAll(files))) {
             return true;
         }
-        // A split gives the keys to its halves, but not the files.
-        return files.isEmpty()
-                && later.values().stream()
-                                .filter(half -> !half.name.equals(name) && isContinuedBy(half))
-                                .count()
-                        > 1;
+        // A split gives the keys to its halves, but not the files. A half that was split again proves nothing about its
+        // sibling.
+        int timelines =
+                position.flatMap(Position::history).map(LogHistory::life).orElse(0);
+        long halves = later.values().stream()
+                .filter(half -> !half.name.equals(name) && isContinuedBy(half))
+                .flatMap(half -> half.position.flatMap(Position::history).stream())
+                .filter(history -> history.life() == timelines + 1)
+                .distinct()
+                .count();
+        return files.isEmpty() && halves > 1;
     }
 
     private boolean isContinuedBy(ShardExtent later) {

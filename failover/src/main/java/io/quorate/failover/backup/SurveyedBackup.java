@@ -71,17 +71,18 @@ record SurveyedBackup(Contents contents, Optional<String> missing, List<PlaceNot
         return notes.stream().anyMatch(note -> note.holdsAt(nowMillis));
     }
 
-    boolean isPinned() {
-        return notes.stream().anyMatch(note -> note.kind() == PlaceNote.Kind.PINNED);
+    boolean isPinnedFor(ShardId shard) {
+        return notes.stream().anyMatch(note -> note.pins(shard));
     }
 
     /** Returns the shards of which it may hold writes that none of these later backups has. */
     List<ShardId> uncoveredBy(List<SurveyedBackup> later) {
         return contents.shards().values().stream()
-                .filter(shard -> later.stream()
-                        .noneMatch(other -> other.contents.succession().series()
-                                        == contents.succession().series()
-                                && shard.isCoveredBy(other.contents.shards())))
+                .filter(shard -> isPinnedFor(shard.name())
+                        || later.stream()
+                                .noneMatch(other -> other.contents.succession().series()
+                                                == contents.succession().series()
+                                        && shard.isCoveredBy(other.contents.shards())))
                 .map(ShardExtent::name)
                 .sorted(Comparator.comparing(ShardId::value))
                 .toList();

@@ -233,6 +233,7 @@ class BackupExpiryTest {
                 image -> cluster.remove(CARTS),
                 image -> cluster.recover(CARTS, 1),
                 image -> cluster.rollBack(image),
+                image -> cluster.rollBack(image, CARTS),
                 image -> {
                     cluster.losses.add(
                             new PossibleLoss("lost", CARTS, Optional.empty(), Optional.of("file"), "", clock.get()));

@@ -4,6 +4,8 @@ import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.replica.LogChain;
+import io.quorate.statemachine.replica.LogRun;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -15,6 +17,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.layout.Redundancy;
 import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
@@ -36,6 +39,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Stands for the shards and the metadata of a cluster, under the real schedule. Each write adds a row of its own, so a state tells which
@@ -119,6 +123,14 @@ final class ModelCluster {
 
     Image image() {
         return new Image(metadata, Map.copyOf(shards));
+    }
+
+    /** Takes only one shard back, as if its nodes were not those of the metadata. */
+    void rollBack(Image image, ShardId shard) {
+        shards.computeIfPresent(
+                shard, (name, now) -> Optional.ofNullable(image.shards().get(name))
+                        .filter(old -> old.generation().equals(now.generation()))
+                        .orElse(now));
     }
 
     void rollBack(Image image) {
@@ -293,7 +305,25 @@ final class ModelCluster {
                             1, shard.history(), new Lsn(shard.writes().size()), 0, 0))) {
                 writer.add(part);
             }
-            return new SavedState(path, "", 1, Optional.of(writer.finish()), 0, Optional.of(writer.position()));
+            // Each write has an epoch of its own.
+            LogChain chain = new LogChain(
+                    0,
+                    shard.writes().size(),
+                    IntStream.rangeClosed(1, shard.writes().size())
+                            .mapToObj(index -> {
+                                long hash = shard.writes().get(index - 1).hashCode();
+                                return new LogRun(index, index, hash, index, hash, hash);
+                            })
+                            .toList());
+            return new SavedState(
+                    path,
+                    "",
+                    1,
+                    Optional.of(writer.finish()),
+                    0,
+                    Optional.of(writer.position()
+                            .with(Optional.of(
+                                    LogChain.write(new Encoder(), chain).toBytes()))));
         }
 
         @Override

@@ -24,11 +24,14 @@ class ShardExtentTest {
     }
 
     private static Optional<ShardExtent.Position> at(LogHistory history, long lsn) {
-        return Optional.of(new ShardExtent.Position(Optional.of(history), lsn, Map.of(), Map.of()));
+        return Optional.of(new ShardExtent.Position(Optional.of(history), lsn, Map.of(), Map.of(), Optional.empty()));
     }
 
     private static ShardExtent gossip(Map<String, Long> atLeast, Map<String, Long> atMost) {
-        return shard("s", GROUP, Optional.of(new ShardExtent.Position(Optional.empty(), 0, atLeast, atMost)));
+        return shard(
+                "s",
+                GROUP,
+                Optional.of(new ShardExtent.Position(Optional.empty(), 0, atLeast, atMost, Optional.empty())));
     }
 
     private static boolean covers(ShardExtent earlier, ShardExtent... later) {
@@ -57,6 +60,20 @@ class ShardExtentTest {
         assertThat(covers(shard("s", GROUP, at(FIRST, 10)), left, right)).isTrue();
         assertThat(covers(shard("s", GROUP, at(FIRST, 10)), left)).isFalse();
         assertThat(covers(shard("s", GROUP, at(FIRST, 10), "file"), left, right))
+                .isFalse();
+    }
+
+    @Test
+    void theHalvesOfOneHalfDoNotCoverTheOther() {
+        LogHistory left = FIRST.promoted(OTHER, new Lsn(12), false);
+        ShardExtent one = shard("one", OTHER, at(left.promoted(new UUID(3, 3), new Lsn(15), false), 20));
+        ShardExtent two = shard("two", OTHER, at(left.promoted(new UUID(4, 4), new Lsn(15), false), 20));
+
+        assertThat(covers(shard("s", GROUP, at(FIRST, 10)), one, two)).isFalse();
+        assertThat(covers(
+                        shard("s", GROUP, at(FIRST, 10)),
+                        shard("left", OTHER, at(left, 20)),
+                        shard("standby", OTHER, at(left, 20))))
                 .isFalse();
     }
 

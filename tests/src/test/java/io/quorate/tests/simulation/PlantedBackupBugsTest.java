@@ -29,7 +29,8 @@ class PlantedBackupBugsTest {
             ScheduleState # original.wanted() # Optional.empty() # aRestoredClusterReportsItsMissingScheduleUntilTheOperatorDecides
             PlaceSweep # place.folder(number).delete(BackupPlace.MANIFEST); # place.folder(number).get("none"); # aLowerKeepFreesAPlaceThatIsFullAtAnyByte
             PlaceSweep # MAX_FAILURES = 3 # MAX_FAILURES = 3000 # withoutTheRightToDeleteARunMakesNoMoreCallsThanAnEarlierOne
-            ScheduleState # seen.sequence() > ledger.commitsOf(marker.get()) # false # theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted
+            ScheduleState # seen.sequence() > ledger.commitsOf(marker.get()) # false # metadataThatGoesBackInTimeTakesTheLaterScheduleFromThePlace
+            ShardExtent # filter(old::contradicts) # filter(any -> false) # theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted
             ReadBack # intact = false; # intact = true; # readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy
             """)
     void theBugIsCaught(String type, String before, String after, String method, @TempDir Path directory)

@@ -21,6 +21,10 @@ public final class BackupOps {
     public static final AdminOperation<LogOps.Snapshot, Bytes> READ =
             read("backup.read", LogOps.Snapshot.class, Bytes.class, Access.OPERATOR);
 
+    /** Answers with the checksums of a replica's log. Release 0.4 lacks it. */
+    public static final AdminOperation<LogOps.Of, Chain> CHAIN =
+            read("backup.chain", LogOps.Of.class, Chain.class, Access.OPERATOR);
+
     // These go to the leader of the metadata shard.
     public static final AdminOperation<Empty, Marks> MARKS =
             read("restore.marks", Empty.class, Marks.class, Access.OPERATOR);
@@ -34,6 +38,9 @@ public final class BackupOps {
 
     /** @param copy empty if the shard has no state yet */
     public record Begun(Optional<LogOps.Snapshot> copy) {}
+
+    /** @param encoded a {@code LogChain}; empty if the replica is not open */
+    public record Chain(Optional<Bytes> encoded) {}
 
     /** How far the restore of a shard has come. */
     public enum Stage {

@@ -48,6 +48,7 @@ import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -60,6 +61,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.Lsn;
@@ -238,6 +240,7 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.END_SNAPSHOT, snapshots::end);
         add(BackupOps.BEGIN, (request, call) -> snapshots.beginBackup(replica(request.shard()), timeout(call)));
         serve(BackupOps.READ, request -> snapshots.read(request).bytes().orElse(Bytes.EMPTY));
+        serve(BackupOps.CHAIN, request -> chainOf(replica(request.shard())));
         serve(BackupOps.MARKS, request -> RestoreMarks.list(metadata()));
         serve(BackupOps.MARK, mark -> RestoreMarks.put(metadata(), mark));
         serve(BackupOps.ADVANCE, mark -> RestoreMarks.advance(metadata(), mark));
@@ -459,6 +462,12 @@ public final class NodeOperations implements AdminHandler {
             throw AdminProtocol.needsLeader(shard.descriptor().shard());
         }
         return shard;
+    }
+
+    private BackupOps.Chain chainOf(HostedShard replica) {
+        return new BackupOps.Chain(node.host()
+                .flatMap(host -> host.comparisons().chainOf(replica.descriptor().groupId()))
+                .map(chain -> LogChain.write(new Encoder(), chain).toBytes()));
     }
 
     private HostedShard replica(ShardId shard) {
