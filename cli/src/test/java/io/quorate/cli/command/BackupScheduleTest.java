@@ -124,6 +124,37 @@ class BackupScheduleTest {
     }
 
     @Test
+    void theLastBackupOfAFileThatIsDeletedWhileUnreadableStays() throws IOException {
+        Path place = directory.resolve("allowed/backups");
+        Path content = Files.write(directory.resolve("content"), new byte[3 << 20]);
+        try (BackupCluster cluster = new BackupCluster(directory.resolve("n"), 1)) {
+            cluster.start(2);
+            cluster.run("nodes add " + cluster.address(2));
+            cluster.run("shards create orders --nodes n1");
+            cluster.run("raid put orders unwanted " + content + " --redundancy raid0:2");
+            cluster.run("raid put orders lost " + content + " --redundancy raid0:2");
+            cluster.run("backup schedule " + place + " --every 1s --keep 1");
+            awaitBackup(place, BackupInfo::isComplete);
+
+            cluster.run("raid delete orders unwanted --yes");
+            await().atMost(BackupCluster.TIMEOUT).until(() -> fileCounts(place).equals(List.of(1)));
+            cluster.stop(2);
+            cluster.attempt("raid delete orders lost --yes", line -> {});
+
+            awaitFinding(cluster, "backup_retained");
+            awaitBackup(place, BackupInfo::isComplete);
+            assertThat(fileCounts(place)).startsWith(1).endsWith(0);
+            assertThat(cluster.run("losses list")).contains("no possible loss");
+        }
+    }
+
+    private static List<Integer> fileCounts(Path place) {
+        return Backups.in(place).list().stream()
+                .map(backup -> backup.shards().get(0).files())
+                .toList();
+    }
+
+    @Test
     void aPlaceThatHangsIsReportedAndDoesNotBlockAMove() throws IOException {
         Path mount = directory.resolve("allowed/mount");
         Path other = directory.resolve("allowed/other");

@@ -106,7 +106,7 @@ final class PlaceUpkeep {
         if (!earlier.equals(Optional.of(survey))
                 && survey.numbers(State.UNREADABLE).isEmpty()) {
             expired.addAll(plan.expired());
-            expired.addAll(leftovers(survey, plan, damage.keySet()));
+            expired.addAll(leftovers(survey, before, damage.keySet()));
             PlaceSweep sweep = new PlaceSweep(survey, cluster.nowMillis());
             sweep.run(expired, plan.firstKept(), before.watched());
             undeleted = sweep.failure();
@@ -173,12 +173,10 @@ final class PlaceUpkeep {
         return damage;
     }
 
-    /** Returns the old folders that have lost their manifest. Without it, only the archive of a {@code backup create} is of use. */
-    private static List<Integer> leftovers(PlaceSurvey survey, ExpiryPlan plan, Set<Integer> reported) {
+    /** Returns the schedule's backups that have lost their manifest, and would have expired by now. */
+    private static List<Integer> leftovers(PlaceSurvey survey, PlaceReport before, Set<Integer> reported) {
         return survey.numbers(State.WITHOUT_MANIFEST).stream()
-                .filter(number -> number < plan.firstKept() && !reported.contains(number))
-                .filter(number ->
-                        survey.listing().folders().get(number).stream().noneMatch(name -> name.contains("/state/")))
+                .filter(number -> before.kept().contains(number) && !reported.contains(number))
                 .toList();
     }
 

@@ -31,6 +31,7 @@ import io.quorate.wal.stripe.store.RefusedException;
 import io.quorate.wal.stripe.store.StripedStore;
 import io.quorate.wal.stripe.store.TooFewNodesException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -108,6 +109,9 @@ public final class ClusterObjects implements AutoCloseable {
 
         @Override
         public Lsn change(StripeCommand command) throws IOException {
+            if (command instanceof StripeCommand.Delete delete) {
+                recordIfUnreadable(delete);
+            }
             Lsn lsn = command instanceof StripeCommand.Tier tier ? tier(tier) : commit(command);
             if (command instanceof StripeCommand.Delete delete) {
                 clearLoss(delete);
@@ -118,6 +122,35 @@ public final class ClusterObjects implements AutoCloseable {
         @Override
         public void destroyed(StripedObject object, long stripe) {
             losses.report(descriptor, object, stripe);
+        }
+
+        /**
+         * The record of a loss keeps the file's last backup from expiring. A file that has lost too many nodes has none yet, and shows that in
+         * its first stripe.
+         */
+        private void recordIfUnreadable(StripeCommand.Delete delete) throws IOException {
+            Optional<StripedObject> file =
+                    find(delete.name()).filter(found -> found.version().equals(delete.version()));
+            if (file.isEmpty() || file.get().length() == 0) {
+                return;
+            }
+            try (InputStream content = store().read(file.get())) {
+                content.readNBytes(file.get().form().stripeBytes());
+            } catch (IOException unreadable) {
+                try {
+                    calls.call(
+                            calls.locateLeader(ShardId.METADATA, List.of()).address(),
+                            LossOps.RECORD,
+                            LossOps.ofFile(descriptor, file.get(), 0, System.currentTimeMillis()));
+                } catch (AdminException e) {
+                    LoggerFactory.getLogger(ClusterObjects.class)
+                            .warn(
+                                    "[{}] backups do not learn that {} was lost: {}",
+                                    shard,
+                                    delete.name(),
+                                    e.getMessage());
+                }
+            }
         }
 
         /** A file that was deleted on purpose is no loss any more. One attempt is enough, because an operator can still acknowledge it. */
