@@ -33,4 +33,5 @@ record openapi.txt 1
 record answers.txt 3
 record operations.txt 3
 record maintenance.txt 3
+record level-ten.txt 3
 record benchmarks.txt 1

@@ -79,6 +79,25 @@ final class HttpScenario {
         List.of("/planner", "/planner/plan", "/planner/history").forEach(path -> call(200, "GET " + path, ""));
     }
 
+    /** The id is part of the path, so that answer is recorded under a name of its own. */
+    void operations(String id) {
+        call(200, "GET /operations", "");
+        HttpResponse<String> one = send("GET /operations/" + id, "");
+        assertThat(one.statusCode()).as("%s", one.body()).isEqualTo(200);
+        snapshot.addJson("GET /api/v1/operations/{operation} 200", CommandReply.parse(one.body()));
+        call(404, "GET /operations/split-5f3a9c01b2d4", "");
+    }
+
+    void schedule() {
+        call(200, "GET /backups/schedule", "");
+        call(200, "DELETE /backups/schedule", "");
+    }
+
+    void losses() {
+        call(200, "GET /losses", "");
+        call(404, "DELETE /losses/absent?confirm=true", "");
+    }
+
     /** The node caches these views, and the health monitor fills them in over time, so each is read once it is complete. */
     void views() {
         assertThat(send("GET /openapi.json", "").statusCode()).isEqualTo(200);

@@ -32,4 +32,10 @@ class InterfaceTest {
     void theAnswersOfBackupsHandOversRepairsAndTransactionsStay() throws IOException {
         Baselines.assertNoBreak("maintenance.txt", MaintenanceScenario.take(directory));
     }
+
+    @Test
+    @Tag("integration")
+    void theAnswersOfOperationsSchedulesAndLossesStay() throws IOException {
+        Baselines.assertNoBreak("level-ten.txt", LevelTenScenario.take(directory));
+    }
 }

@@ -26,6 +26,7 @@ final class WriteSnapshot {
                     case "answers.txt" -> ClusterScenario.take(directory);
                     case "operations.txt" -> OperationsScenario.take(directory);
                     case "maintenance.txt" -> MaintenanceScenario.take(directory);
+                    case "level-ten.txt" -> LevelTenScenario.take(directory);
                     case "benchmarks.txt" -> ProcessScenario.take(directory);
                     default -> throw new IllegalArgumentException("no snapshot is named " + file.getFileName());
                 };
