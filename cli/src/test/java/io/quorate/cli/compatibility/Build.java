@@ -13,6 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import javax.tools.ToolProvider;
 
 /** A build of Quorate, whose classes run in processes of their own. */
 record Build(String name, String classPath) {
@@ -42,6 +43,20 @@ record Build(String name, String classPath) {
                 .isZero();
         Path testClasses = Path.of("target", "test-classes").toAbsolutePath();
         return new Build("release", built.out().strip() + File.pathSeparator + testClasses);
+    }
+
+    /** Returns this build with one more feature level, which adds nothing. It stands for the release that adds a level. */
+    static Build withNextLevel(Path directory) throws IOException {
+        String source = Files.readString(Path.of("../wal/src/main/java/io/quorate/wal/log/VersionSupport.java"));
+        String patched = source.replaceFirst("(FEATURE_LEVELS = new VersionRange\\(1, \\w+)", "$1 + 1");
+        assertThat(patched).as("the patch of FEATURE_LEVELS applies").isNotEqualTo(source);
+        Path classes = Files.createDirectory(directory.resolve("next-level"));
+        Path file = Files.writeString(classes.resolve("VersionSupport.java"), patched);
+        String present = current().classPath();
+        int status = ToolProvider.getSystemJavaCompiler()
+                .run(null, null, null, "-proc:none", "-cp", present, "-d", classes.toString(), file.toString());
+        assertThat(status).as("the compiler's exit status").isZero();
+        return new Build("next", classes + File.pathSeparator + present);
     }
 
     /** Starts a class. Its standard input ends with this JVM. */

@@ -5,6 +5,7 @@ import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.failover.recovery.plan.ShardRemains;
+import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
@@ -36,7 +37,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
@@ -311,7 +311,7 @@ final class RecoveryRun {
     private void excludeEarlierBuilds() {
         if (admin.typed().leader(ShardId.METADATA).versions().orElseThrow().featureLevel() < VersionSupport.ENGINES) {
             progress.accept("raising the cluster's feature level");
-            admin.typed().upgradeShard(ShardId.METADATA, OptionalInt.empty(), false);
+            new VersionRaise(calls).raiseClusterAutomatically();
         }
     }
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The feature level, which determines what a log may hold, also rises to the newest that all members"
                     + " support. The level of 'meta' applies to the cluster: every node must support it, and older nodes can no"
-                    + " longer join.",
+                    + " longer join. Other shards go above level 10 only as far as 'meta' has, so upgrade it first.",
             "",
             "It ends when the members have checkpoints that need no older apply version, and lists what still needs one. Repeat it to continue.",
             "",

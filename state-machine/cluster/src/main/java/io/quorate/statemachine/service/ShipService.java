@@ -5,6 +5,8 @@ import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.ship.NoteLink;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.RejectReason;
@@ -18,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
@@ -38,6 +41,7 @@ public final class ShipService implements BindableService {
     private final Function<ShipRequest, Optional<ShipAnswer>> preloads;
 
     private final Optional<Notes> notes;
+    private final BiFunction<HostedShard, LogRecord, Optional<Rejected>> admission;
 
     /** What a node knows of logs beyond the replicas that it has. */
     public interface Notes {
@@ -77,6 +81,18 @@ public final class ShipService implements BindableService {
             Function<ShipRequest, Optional<ShipAnswer>> preloads,
             Function<ShardId, List<String>> members,
             Optional<Notes> notes) {
+        this(shards, limits, preloads, members, notes, (standby, record) -> Optional.empty());
+    }
+
+    /** @param admission returns why a standby must not take a record. It may block */
+    public ShipService(
+            ShardDirectory shards,
+            StreamLimits limits,
+            Function<ShipRequest, Optional<ShipAnswer>> preloads,
+            Function<ShardId, List<String>> members,
+            Optional<Notes> notes,
+            BiFunction<HostedShard, LogRecord, Optional<Rejected>> admission) {
+        this.admission = admission;
         this.notes = notes;
         this.maxUncompressedBytes = limits.maxInboundBytes();
         this.decoding = new Semaphore(maxUncompressedBytes, true);
@@ -114,6 +130,11 @@ public final class ShipService implements BindableService {
             return CompletableFuture.completedFuture(ShipAnswer.refused(
                     RejectReason.INVALID,
                     "shard " + request.shard() + " is a gossip shard, which cannot be a standby"));
+        }
+        Optional<Rejected> refusal = shard.flatMap(standby -> admission.apply(standby, request.record()));
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(
+                    ShipAnswer.refused(refusal.get().reason(), refusal.get().message()));
         }
         return shard.isPresent()
                 ? shard.get().shipping().follow(request, TIMEOUT)

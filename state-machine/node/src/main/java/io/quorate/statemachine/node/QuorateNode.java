@@ -22,6 +22,7 @@ import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.node.ops.ClaimedNode;
+import io.quorate.statemachine.node.ops.LevelCeiling;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.LossOperations;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -34,6 +35,7 @@ import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.ChunkHosts;
+import io.quorate.statemachine.node.watch.ClusterLevel;
 import io.quorate.statemachine.node.watch.EndedArchives;
 import io.quorate.statemachine.node.watch.LossReports;
 import io.quorate.statemachine.node.watch.MembershipWatch;
@@ -71,6 +73,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.stripe.chunk.NodeChunks;
@@ -218,6 +221,11 @@ public final class QuorateNode implements AutoCloseable {
         }
 
         @Override
+        public LevelCeiling levelCeiling() {
+            return QuorateNode.this.levelCeiling();
+        }
+
+        @Override
         public void join(ClusterId cluster) {
             QuorateNode.this.join(cluster);
         }
@@ -327,6 +335,12 @@ public final class QuorateNode implements AutoCloseable {
         contacts.add(config.address());
         host().ifPresent(served -> contacts.addAll(served.shards().addresses().addresses()));
         return contacts;
+    }
+
+    private LevelCeiling levelCeiling() {
+        return new LevelCeiling(
+                VersionSupport.FEATURE_LEVELS.newest(),
+                () -> ClusterLevel.read(connector, identity().cluster().orElseThrow(), contacts()));
     }
 
     private void reportSalvage() {
@@ -656,7 +670,12 @@ public final class QuorateNode implements AutoCloseable {
                                 .filter(peer -> fact.current().containsKey(peer.id())))
                         .map(Peer::address)
                         .toList(),
-                lineage.map(LineageKeeper::notes));
+                lineage.map(LineageKeeper::notes),
+                (standby, record) -> levelCeiling()
+                        .objectionToShipped(
+                                standby.descriptor().shard(),
+                                () -> standby.status().versions().featureLevel(),
+                                record));
     }
 
     private String addressOf(PeerId peer, String recorded) {

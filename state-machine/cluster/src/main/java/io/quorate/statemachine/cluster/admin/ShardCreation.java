@@ -24,7 +24,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/** Creates a shard, waits until it has a leader, and lets its log begin with the newest version that all members have. Blocking. */
+/**
+ * Creates a shard, waits until it has a leader, and lets its log begin with the newest version that all members have and the cluster's
+ * feature level allows. Blocking.
+ */
 public final class ShardCreation {
     /** A majority has a leader before all members have opened the shard: so long the others are waited for. */
     private static final Duration STRAGGLERS = Duration.ofSeconds(5);

@@ -48,7 +48,18 @@ public final class VersionRaise {
             Upgrade upgrade = ask(shard, Optional.empty(), applyVersion, dryRun);
             return dryRun || upgrade.wanted().applyVersion() == 1 ? upgrade : finish(shard, upgrade);
         }
-        Upgrade plan = ask(shard, Optional.empty(), applyVersion, true);
+        return raiseCluster(Optional.of(survey(shard).newest().featureLevel()), applyVersion, dryRun);
+    }
+
+    /** Raises the cluster's level without its operator, and therefore at most to the newest level of release 0.4. */
+    public void raiseClusterAutomatically() {
+        raiseCluster(Optional.empty(), OptionalInt.empty(), false);
+    }
+
+    /** @param named if empty, the leader chooses a level that does not need the operator's decision */
+    private Upgrade raiseCluster(Optional<Integer> named, OptionalInt applyVersion, boolean dryRun) {
+        ShardId shard = MetadataShard.ID;
+        Upgrade plan = ask(shard, named, applyVersion, true);
         int level = plan.wanted().featureLevel();
         List<String> objections = new ArrayList<>(dryRun ? plan.objections() : List.of());
         if (level > plan.before().featureLevel()) {

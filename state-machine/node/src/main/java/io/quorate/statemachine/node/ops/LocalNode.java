@@ -49,6 +49,9 @@ public interface LocalNode {
      */
     void join(ClusterId cluster);
 
+    /** Returns the rule for the feature levels of its shards. */
+    LevelCeiling levelCeiling();
+
     /** From now on it serves no shard any more. */
     void dismiss(String why);
 

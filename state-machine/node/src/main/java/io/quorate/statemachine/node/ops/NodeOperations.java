@@ -183,7 +183,9 @@ public final class NodeOperations implements AdminHandler {
         add(ShardOps.CLOSE, (request, call) -> closeShard(request, call));
         serve(ShardOps.PRELOAD, request -> preloads.begin(shardsOfMeant(request.peer()), request));
         serve(ShardOps.POLL_PRELOAD, preloads::look);
-        serve(ShardOps.SEAL_PRELOAD, load -> PreloadOperations.seal(shardsOfMeant(load.peer()), load.descriptor()));
+        serve(
+                ShardOps.SEAL_PRELOAD,
+                load -> PreloadOperations.seal(shardsOfMeant(load.peer()), load.descriptor(), node.levelCeiling()));
         serve(SkipOps.HALTED, request -> EntryOperations.look(shards(), request.group()));
         serve(SkipOps.HOLD, skip -> EntryOperations.hold(shardsOfMeant(skip.peer()), skip.group(), skip.mark()));
         serve(SkipOps.SETTLE, skip -> EntryOperations.settle(shardsOfMeant(skip.peer()), skip.group(), skip.mark()));
@@ -213,7 +215,9 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.CHANGES, request -> ChangeOperations.answer(shard(request), request));
         serve(LogOps.NUMBERING, request -> ChangeOperations.numbering(shard(request)));
         serve(LogOps.VERSIONS, request -> VersionOperations.survey(shard(request)));
-        onShard(LogOps.RAISE, VersionOperations::raise);
+        onShard(
+                LogOps.RAISE,
+                (shard, request, timeout) -> VersionOperations.raise(shard, request, timeout, node.levelCeiling()));
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
         onShard(
                 LogOps.CHANGE_SLOT,

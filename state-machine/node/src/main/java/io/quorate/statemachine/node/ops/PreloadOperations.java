@@ -83,7 +83,13 @@ public final class PreloadOperations {
     }
 
     /** On a member: makes that durable, and answers with its fingerprint. */
-    static ShardOps.Sealed seal(ShardHost host, ShardDescriptor descriptor) {
+    static ShardOps.Sealed seal(ShardHost host, ShardDescriptor descriptor, LevelCeiling ceiling) {
+        host.preloads()
+                .versions(descriptor)
+                .flatMap(loaded -> ceiling.objection(descriptor.shard(), 1, loaded.featureLevel()))
+                .ifPresent(why -> {
+                    throw new AdminException("FEATURE_LEVEL", why);
+                });
         try {
             return new ShardOps.Sealed(host.preloads().seal(descriptor));
         } catch (IOException e) {

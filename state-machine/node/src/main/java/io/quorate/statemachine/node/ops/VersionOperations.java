@@ -39,15 +39,22 @@ public final class VersionOperations {
 
     /**
      * Raises the versions on the leader, or only says who stands against it: {@code {shard, featureLevel?, applyVersion?, dryRun?}};
-     * what is not given is the newest that all members have.
+     * what is not given is the newest that all members have and the ceiling allows.
      */
-    static Upgrade raise(HostedShard shard, LogOps.Raise request, Duration timeout) {
+    static Upgrade raise(HostedShard shard, LogOps.Raise request, Duration timeout, LevelCeiling ceiling) {
         checkLeads(shard);
         VersionSurvey survey = shard.surveyVersions().join();
         LogVersions newest = survey.newest();
-        LogVersions wanted = DescriptorJson.parse(() -> new LogVersions(
-                request.featureLevel().orElse(newest.featureLevel()),
-                request.applyVersion().orElse(newest.applyVersion())));
+        int current = survey.agreed().featureLevel();
+        int level = request.featureLevel()
+                .orElseGet(() -> ceiling.defaultLevel(request.shard(), current, newest.featureLevel()));
+        request.featureLevel()
+                .flatMap(named -> ceiling.objection(request.shard(), current, named))
+                .ifPresent(why -> {
+                    throw new AdminException("FEATURE_LEVEL", why);
+                });
+        LogVersions wanted = DescriptorJson.parse(
+                () -> new LogVersions(level, request.applyVersion().orElse(newest.applyVersion())));
         boolean changes = !wanted.equals(survey.agreed());
         List<String> objections = changes ? survey.objections(wanted) : List.of();
         if (request.dryRun().orElse(false)) {

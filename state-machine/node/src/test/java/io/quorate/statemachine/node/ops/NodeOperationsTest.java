@@ -93,6 +93,11 @@ class NodeOperationsTest {
         }
 
         @Override
+        public LevelCeiling levelCeiling() {
+            throw new AssertionError("asks for the cluster's feature level");
+        }
+
+        @Override
         public void join(ClusterId cluster) {
             throw new AssertionError("joins " + cluster);
         }

@@ -69,6 +69,10 @@ final class Preload {
         return descriptor;
     }
 
+    synchronized LogVersions versions() {
+        return replica.versions();
+    }
+
     boolean hasEnded() {
         return ended.isPresent();
     }

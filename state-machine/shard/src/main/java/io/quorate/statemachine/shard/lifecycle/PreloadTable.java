@@ -6,6 +6,7 @@ import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
@@ -74,6 +75,11 @@ public final class PreloadTable {
         return disk.isFull()
                 ? ShipAnswer.refused(RejectReason.DISK_FULL, disk.message())
                 : preload.take(request.record());
+    }
+
+    /** Returns the versions of what a shard was sent here; empty if it is not being preloaded. */
+    public Optional<LogVersions> versions(ShardDescriptor descriptor) {
+        return Optional.ofNullable(open.get(descriptor.groupId())).map(Preload::versions);
     }
 
     /**
