@@ -3,7 +3,8 @@
 #
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 #
-# A NAME that ends in -base selects the features of releases 0.1 and 0.2, and any other those of feature level 9.
+# A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, and any other those
+# of level 10.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -17,17 +18,31 @@ bin=${JAVA_HOME:+$JAVA_HOME/bin/}
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 
+set -- WriteData EngineData OperationsData LevelNineData UnfinishedWork Tally
+case $name in
+    *-base | a46c7165) main=WriteData applications=Tally ;;
+    *) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
+esac
+for class; do
+    shift
+    set -- "$@" "$here/writer/$class.java"
+done
+
 # The nodes need the merge function on their class path, and the applications in a jar of their own.
 tests=$here/../java/io/quorate/cli/compatibility
-"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$here"/writer/*.java "$here/../programs/AccountBook.java" \
+"${bin}javac" --release 17 -proc:none -cp "$jar" -d "$work/writer" "$@" "$here/../programs/AccountBook.java" \
     "$tests/DataProbe.java" "$tests/LetterUnion.java" "$tests/LogDigest.java"
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
-mv "$work/writer/fixture/Tally.class" "$work/tally/fixture/"
+services=$work/tally/META-INF/services/io.quorate.statemachine.app.Application
+for class in $applications; do
+    mv "$work/writer/fixture/$class.class" "$work/tally/fixture/"
+    echo "fixture.$class" >>"$services"
+done
 mv "$work"/writer/AccountBook*.class "$work/tally/"
-printf 'fixture.Tally\nAccountBook\n' >"$work/tally/META-INF/services/io.quorate.statemachine.app.Application"
+echo AccountBook >>"$services"
 "${bin}jar" --create --no-manifest --file "$work/tally.jar" -C "$work/tally" .
 
 # A gossip replica refuses writes while its clock is earlier than its data. Backdated data also passes where the clock is wrong.
 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -m -f -3y \
     "${bin}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar:$work/writer:$here/../resources" \
-    fixture.WriteData "$here/$name" "$work/tally.jar"
+    "fixture.$main" "$here/$name" "$work/tally.jar"

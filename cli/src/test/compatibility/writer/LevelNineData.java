@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * The fixture of what release 0.3 added: own states, timers, keys that expire, fences, idempotency keys, blob files, facts, backups and
  * the {@link UnfinishedWork}. The nodes n1 to n3 form the first cluster, and s1 is the second.
  */
-final class LevelNineData {
+final class LevelNineData implements WriteData.Content {
     private static final List<String> ENGINES = List.of("raft", "paxos");
     private static final String KEY = " --key @/archive.key";
     private static final long YEAR_MILLIS = Duration.ofDays(365).toMillis();
@@ -44,7 +44,8 @@ final class LevelNineData {
     }
 
     /** The first round of writes is in the checkpoints, the second only in the engines' logs. */
-    void fill() throws IOException {
+    @Override
+    public void fill() throws IOException {
         Files.writeString(ROOT.resolve("archive.key"), "0123456789abcdef".repeat(4) + "\n");
         Files.writeString(ROOT.resolve("file.bin"), "a striped file. ".repeat(300));
         WriteData.configurePrimary(7431, "bootstrap: {peers: [" + PRIMARY + "]}\n");
@@ -153,7 +154,8 @@ final class LevelNineData {
         }
     }
 
-    void record() throws IOException {
+    @Override
+    public void record() throws IOException {
         writer.start("n1", "n2", "n3", "s1");
         writer.section("The facts have every shard, and the lost node");
         writer.checkProbe("facts @/facts/n1");

@@ -100,7 +100,7 @@ final class UnfinishedWork {
     }
 
     /** Ends a workflow at a step without any cleanup, as the death of its process would. */
-    private static void interrupt(String step, Consumer<Consumer<String>> workflow) {
+    static void interrupt(String step, Consumer<Consumer<String>> workflow) {
         try {
             workflow.accept(reached -> {
                 if (reached.startsWith(step)) {

@@ -37,6 +37,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -46,7 +47,8 @@ import java.util.zip.ZipOutputStream;
 /**
  * Writes a fixture with the build on the class path; write-data.sh starts it. It fills some clusters, kills their nodes and packs what
  * is on disk. Then it starts the same build on those files, and records its answers as the checks that later builds must pass. A fixture
- * whose name ends in {@code -base} has the features of releases 0.1 and 0.2, and any other has the {@link LevelNineData}.
+ * whose name ends in {@code -base} has the features of releases 0.1 and 0.2, and any other has the {@link LevelNineData}. A later level has
+ * a main class of its own, which earlier releases cannot compile.
  *
  * <p>Nodes store addresses and the paths of archives, so both are fixed. DataFixture has the same values, and says why these.
  */
@@ -66,8 +68,21 @@ public final class WriteData {
     private final EngineData engines = new EngineData(this);
     private final OperationsData operations = new OperationsData(this);
 
+    /** The data of one feature level. */
+    interface Content {
+        /** Writes the data, and kills all nodes. */
+        void fill() throws IOException;
+
+        /** Starts the nodes again, and records the checks. */
+        void record() throws IOException;
+    }
+
     /** Takes the directory to write and the jar of the applications. */
-    public static void main(String[] args) throws Exception {
+    public static void main(String[] args) throws IOException {
+        write(args, LevelNineData::new);
+    }
+
+    static void write(String[] args, Function<WriteData, Content> content) throws IOException {
         Path target = Files.createDirectories(Path.of(args[0]));
         Files.createDirectory(ROOT); // fails while a test or another run uses it
         WriteData writer = new WriteData();
@@ -79,7 +94,7 @@ public final class WriteData {
                 pack(zip);
                 writer.recordBase();
             } else {
-                LevelNineData data = new LevelNineData(writer);
+                Content data = content.apply(writer);
                 data.fill();
                 pack(zip);
                 data.record();
@@ -366,6 +381,22 @@ public final class WriteData {
         checks.add(only(Set.of(fields), await(command, answer -> true)).toString());
     }
 
+    /** Records a command that must end with this exit status. */
+    void checkExit(int status, String command) {
+        Reply reply = attempt(command);
+        if (reply.status() != status) {
+            throw new IllegalStateException(command + " ended as " + reply + ", not with " + status);
+        }
+        checks.add("! " + command);
+        checks.add(String.valueOf(status));
+    }
+
+    /** Adds a check whose answer is not the one that this run would record. */
+    void expect(String line, String answer) {
+        checks.add(line);
+        checks.add(answer);
+    }
+
     /** Records the digest of a log; the line is what {@link LogDigest} takes. */
     void digest(String line) {
         checks.add("% " + line);
@@ -403,19 +434,26 @@ public final class WriteData {
         return node;
     }
 
-    static JsonNode run(String command) {
+    record Reply(int status, String out) {}
+
+    static Reply attempt(String command) {
         StringWriter out = new StringWriter();
         String line = command + " --json" + (command.contains("--server") && !command.contains("--timeout") ? " --timeout 60s" : "");
         String[] arguments = line.replace("@", ROOT.toString()).split(" ");
         int status = Main.commandLineFor(arguments).setOut(new PrintWriter(out, true)).execute(arguments);
         System.err.println(command + ": " + out.toString().strip());
-        if (status != 0) {
-            throw new IllegalStateException(command + " exited with " + status + ": " + out);
+        return new Reply(status, out.toString());
+    }
+
+    static JsonNode run(String command) {
+        Reply reply = attempt(command);
+        if (reply.status() != 0) {
+            throw new IllegalStateException(command + " exited with " + reply.status() + ": " + reply.out());
         }
         try {
-            return JSON.readTree(out.toString());
+            return JSON.readTree(reply.out());
         } catch (IOException e) {
-            throw new IllegalStateException(command + " printed no JSON: " + out, e);
+            throw new IllegalStateException(command + " printed no JSON: " + reply.out(), e);
         }
     }
 

@@ -23,6 +23,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * # TITLE      what the following checks show
  * $ COMMAND    must succeed, and its answer must match the JSON on the next line (see {@link JsonMatch})
  * ~ COMMAND    the same, but it is repeated until it does
+ * ! COMMAND    must end with the exit status on the next line
  * = FILE FILE  must have the same content
  * + DIRECTORY  holds a segmented log, to which an entry is appended
  * % LOG        must have the digest on the next line (see {@link LogDigest})
@@ -42,9 +44,14 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>{@code @} stands for the directory of the unpacked data.
  */
 class StoredDataTest {
+    /** The data of release 0.4, whose three clusters take too long for the smoke set. */
+    private static final Path LEVEL_TEN = Baselines.DIRECTORY.resolve("70b7030e/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
-        return Baselines.named("data.zip").stream().filter(zip -> !isBase(zip)).toList();
+        return Baselines.named("data.zip").stream()
+                .filter(zip -> !isBase(zip) && !zip.equals(LEVEL_TEN))
+                .toList();
     }
 
     /** Each has the features of earlier releases, as a later one writes them. */
@@ -71,6 +78,12 @@ class StoredDataTest {
         runChecks(zip);
     }
 
+    @Test
+    @Tag("integration")
+    void dataOfFeatureLevelTenIsReadInFullAndItsOperationsFinish() throws IOException {
+        runChecks(LEVEL_TEN);
+    }
+
     private static void runChecks(Path zip) throws IOException {
         Path checks = zip.resolveSibling("checks.txt");
         try (DataFixture fixture = new DataFixture()) {
@@ -85,6 +98,7 @@ class StoredDataTest {
                     case '#' -> title = text;
                     case '$' -> assertAnswer(context, text, lines.next());
                     case '~' -> awaitAnswer(context, text, lines.next());
+                    case '!' -> assertExit(context, text, Integer.parseInt(lines.next()));
                     case '=' -> assertSameContent(context, text.split(" "));
                     case '+' -> append(path(text));
                     case '%' -> assertThat(LogDigest.of(text)).as("%s", context).isEqualTo(lines.next());
@@ -99,6 +113,11 @@ class StoredDataTest {
         CommandReply answer = CommandReply.of(command, DataFixture.ROOT);
         assertThat(answer.status()).as("%s: %s", context, answer).isZero();
         assertMatch(context, recorded, answer.json());
+    }
+
+    private static void assertExit(String context, String command, int status) {
+        CommandReply answer = CommandReply.of(command, DataFixture.ROOT);
+        assertThat(answer.status()).as("%s: %s", context, answer).isEqualTo(status);
     }
 
     private static void assertMatch(String context, String recorded, JsonNode actual) {
