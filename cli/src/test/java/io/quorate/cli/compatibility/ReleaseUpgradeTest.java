@@ -48,6 +48,9 @@ class ReleaseUpgradeTest {
     /** Present if the release has feature level 9. */
     private Optional<LevelNineExchange> levelNine = Optional.empty();
 
+    /** Whether the release is 0.4 or later. Such a release names itself, and the cluster can go back to it. */
+    private boolean goesBack;
+
     private int engineExchanges;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -72,6 +75,13 @@ class ReleaseUpgradeTest {
     void anUpgradeFromRelease03AlsoKeepsOwnStatesTimersAndIdempotencyKeys() throws Exception {
         levelNine = Optional.of(new LevelNineExchange(servers, directory));
         upgradeAllEngines("a46c7165");
+    }
+
+    @Test
+    void anUpgradeFromRelease04CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
+        levelNine = Optional.of(new LevelNineExchange(servers, directory));
+        goesBack = true;
+        upgradeAllEngines("70b7030e");
     }
 
     private void upgradeAllEngines(String commit) throws Exception {
@@ -109,11 +119,16 @@ class ReleaseUpgradeTest {
         lead("n1");
         exchangeData(release, current, "new-leader");
         assertHealthOfOldNodes();
-        levelNine.ifPresent(newest -> assertBundleNamesOldNodes());
+        if (levelNine.isPresent() && !goesBack) {
+            assertBundleNamesOldNodes();
+        }
         upgrade("n2");
         lead("n3");
         exchangeData(current, release, "old-leader");
         upgrade("n3");
+        if (goesBack) {
+            goBackAndForth();
+        }
         for (String shard : ledShards) {
             run(current, "shards upgrade " + shard);
         }
@@ -184,13 +199,51 @@ class ReleaseUpgradeTest {
         });
     }
 
+    /** The nodes claim one more feature level meanwhile, so this fails if a shard takes it before the cluster does. */
+    private void goBackAndForth() throws Exception {
+        restartAll(Build.withNextLevel(directory));
+        List<String> engines = List.of("raft", "paxos", "gossip");
+        for (String engine : engines) {
+            run(current, "shards create meanwhile-" + engine + " --consensus " + engine);
+            run(current, "kv put meanwhile-" + engine + " key " + engine + " --concern all");
+        }
+        run(current, "snapshot take meanwhile-raft");
+        run(current, "shards upgrade orders");
+        JsonNode possible = run(current, "shards upgrade meta --dry-run");
+        assertThat(possible.at("/wanted/featureLevel").asInt())
+                .isGreaterThan(possible.at("/before/featureLevel").asInt());
+
+        restartAll(release);
+
+        awaitHealthy(release);
+        for (String engine : engines) {
+            assertThat(run(release, "kv get meanwhile-" + engine + " key")
+                            .path("value")
+                            .asText())
+                    .isEqualTo(engine);
+            run(release, "kv put meanwhile-" + engine + " back 1 --concern all");
+        }
+        restartAll(current);
+    }
+
+    private void restartAll(Build build) throws Exception {
+        for (String node : NODES) {
+            Files.deleteIfExists(output(build, node)); // It shows an earlier start.
+            restart(build, node);
+        }
+    }
+
     private void upgrade(String node) throws Exception {
+        restart(current, node);
+    }
+
+    private void restart(Build build, String node) throws Exception {
         Process old = processes.get(node);
         old.toHandle().destroy(); // SIGTERM; Process.destroy would also close its input, which ends it at once
         assertThat(old.waitFor(2, TimeUnit.MINUTES)).as("%s stops", node).isTrue();
         awaitProgress();
-        startNode(current, node);
-        awaitStarted(current, node);
+        startNode(build, node);
+        awaitStarted(build, node);
         awaitHealthy(current);
         awaitProgress();
     }
@@ -247,7 +300,7 @@ class ReleaseUpgradeTest {
         eventually().untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
                 .filteredOn(node -> node.has("release"))
                 .extracting(node -> node.path("node").asText())
-                .containsExactly("n1"));
+                .isEqualTo(goesBack ? NODES : List.of("n1")));
     }
 
     private void assertBundleNamesOldNodes() {
