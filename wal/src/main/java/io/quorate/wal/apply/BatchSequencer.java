@@ -130,7 +130,9 @@ public final class BatchSequencer {
     /** @param placed hears of each entry that took an LSN, of any kind, behind its effect */
     public List<AppendOutcome> apply(
             EntryBatch batch, long epoch, Function<LogEntry, ApplyResult> application, Consumer<LogEntry> placed) {
-        versions.check();
+        if (!isEmptyStandby()) {
+            versions.check();
+        }
         if (!followed.isStandby()) { // else time comes with the entries of the primary
             clusterTimeMillis = Math.max(clusterTimeMillis, batch.clusterTimeMillis());
             sessions.expire(clusterTimeMillis);
@@ -186,6 +188,16 @@ public final class BatchSequencer {
         }
         Optional<Rejected> foreign = foreignKeys.apply(record);
         return foreign.isPresent() ? foreign.get() : applyNew(record, epoch, application, placed);
+    }
+
+    /**
+     * Returns true for a standby that has neither an entry nor a whole state. It needs no version yet, because a copied state may replace
+     * the one that it began with. Its first entry is checked when it is applied.
+     */
+    public boolean isEmptyStandby() {
+        return applied == 0
+                && followed.isStandby()
+                && followed.standing().history().life() == 0;
     }
 
     private AppendOutcome limitRepeats(AppendOutcome answer) {

@@ -263,7 +263,10 @@ final class StandbyShipper extends RetryingSender {
 
     private void send(ShipWindow window, ShipAnswer start) {
         // of a copy that broke off with another leader only the whole helps
-        boolean skipsOldVersions = start.applied().value() == 0 && source.wasUpgradedAfter(Lsn.ZERO);
+        // An empty standby begins at the oldest version of its build, which need not be the one that this log began
+        // with.
+        boolean skipsOldVersions = start.applied().value() == 0
+                && source.shard().status().versions().applyVersion() > 1;
         Lsn next = start.copying() || skipsOldVersions
                 ? copyState(window).next()
                 : start.applied().next();

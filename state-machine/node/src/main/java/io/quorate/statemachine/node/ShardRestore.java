@@ -106,8 +106,7 @@ public final class ShardRestore {
         if (!record.awaitsState()) {
             return;
         }
-        requireFirstVersion(record.descriptor());
-        Map<String, String> fingerprints = loadAll(record.descriptor());
+        Map<String, String> fingerprints = loadAll(atFirstVersion(record.descriptor()));
         if (Set.copyOf(fingerprints.values()).size() > 1) {
             throw new IOException("the members have come to different states, since the archive changed in between "
                     + fingerprints + ": remove the shard, and restore anew");
@@ -116,17 +115,32 @@ public final class ShardRestore {
         calls.onMetadata(ShardOps.CHOOSE, new ShardOps.Choose(record.descriptor(), chosen));
     }
 
-    /** A restore without a state begins at the oldest apply version of the present build, which must not be later than the log's. */
-    private void requireFirstVersion(ShardDescriptor shard) throws IOException {
+    /**
+     * Returns the shard as its members load it. It was reserved at the oldest apply version of the metadata leader's build. A state brings
+     * its own version, but a log must be replayed from the one that it began with.
+     */
+    private ShardDescriptor atFirstVersion(ShardDescriptor shard) throws IOException {
         ArchiveManifest manifest = archive.manifest();
         int first = manifest.firstApplyVersion().orElse(shard.applyVersion());
-        if (first < shard.applyVersion()
-                && manifest.path(Lsn.ZERO, until.lsn(), until.millis()).stream()
-                        .noneMatch(piece -> piece.kind() == ArchivePiece.Kind.STATE)) {
+        if (first == shard.applyVersion()
+                || manifest.path(Lsn.ZERO, until.lsn(), until.millis()).stream()
+                        .anyMatch(piece -> piece.kind() == ArchivePiece.Kind.STATE)) {
+            return shard;
+        }
+        if (first < shard.applyVersion()) {
             throw new IOException("this restore replays the log from apply version " + first
                     + ", but the oldest version of the build is " + shard.applyVersion() + "; remove shard "
                     + shard.shard() + ", and restore a later point, or with a build that has apply version " + first);
         }
+        return new ShardDescriptor(
+                shard.cluster(),
+                shard.shard(),
+                shard.generation(),
+                shard.application(),
+                first,
+                shard.standby(),
+                shard.peers(),
+                shard.consensus());
     }
 
     /** Fingerprints by node; the first failure ends all. */

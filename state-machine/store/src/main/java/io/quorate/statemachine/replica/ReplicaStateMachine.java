@@ -252,7 +252,9 @@ public final class ReplicaStateMachine {
 
     /** @throws io.quorate.wal.log.UnsupportedVersionException if the state is of versions that this replica does not have */
     public void checkVersions() {
-        system.versions().check();
+        if (!sequencer.isEmptyStandby()) {
+            system.versions().check();
+        }
     }
 
     /** @throws SkippedEntryAppliedException if the state holds the effect of an entry that is to be skipped */

@@ -33,11 +33,11 @@ public final class PreloadTable {
         this.disk = disk;
     }
 
-    /** A running preload continues. After a failure or a restart, it begins again. */
+    /** A running preload continues. After a failure or a restart, or at another apply version, it begins again. */
     void begin(ShardDescriptor descriptor) throws IOException {
         UUID group = descriptor.groupId();
         Preload before = open.get(group);
-        if (before != null && !before.hasEnded()) {
+        if (before != null && !before.hasEnded() && before.descriptor().applyVersion() == descriptor.applyVersion()) {
             return;
         }
         end(group);
