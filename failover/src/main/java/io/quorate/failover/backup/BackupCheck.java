@@ -17,9 +17,20 @@ final class BackupCheck {
 
     static StoredBackup run(BackupPlace place, Optional<Integer> number, BackupReport report, LongSupplier clock)
             throws IOException {
-        StoredBackup backup = place.open(number);
         // A place that only earlier releases write has no use for notes.
-        if (place.root().list("owner").isEmpty()) {
+        boolean takesNotes = !place.root().list("owner").isEmpty();
+        StoredBackup backup;
+        try {
+            backup = place.open(number);
+        } catch (UnusableManifestException e) {
+            if (takesNotes) {
+                // The note is of no backup, because the key may be wrong. It only makes the schedule read the manifests
+                // again.
+                note(place.root(), e.number, new UUID(0, 0), PlaceNote.Kind.DAMAGED, clock.getAsLong(), 0);
+            }
+            throw e;
+        }
+        if (!takesNotes) {
             backup.verify(backup.manifest().shards(), report);
             return backup;
         }
@@ -28,25 +39,30 @@ final class BackupCheck {
         hold.take(startedMillis, BackupHold.OF_CHECK, why -> log.debug("the backup is read without a hold: {}", why));
         try {
             backup.verify(backup.manifest().shards(), report);
-            note(backup, PlaceNote.Kind.VERIFIED, clock.getAsLong(), startedMillis);
+            note(
+                    place.root(),
+                    backup.number(),
+                    backup.manifest().id(),
+                    PlaceNote.Kind.VERIFIED,
+                    clock.getAsLong(),
+                    startedMillis);
             return backup;
         } catch (DamagedBackupException e) {
-            note(backup, PlaceNote.Kind.DAMAGED, clock.getAsLong(), 0);
+            note(place.root(), backup.number(), backup.manifest().id(), PlaceNote.Kind.DAMAGED, clock.getAsLong(), 0);
             throw e;
         } finally {
             hold.release();
         }
     }
 
-    private static void note(StoredBackup backup, PlaceNote.Kind result, long nowMillis, long sinceMillis) {
-        BackupFolder place = backup.place();
-        UUID id = backup.manifest().id();
+    private static void note(
+            BackupFolder place, int number, UUID id, PlaceNote.Kind result, long nowMillis, long sinceMillis) {
         try {
             List<PlaceNote> earlier = PlaceListing.notesOf(place).stream()
                     .filter(note -> note.isCheck() && note.id().equals(id))
                     .toList();
             long millis = earlier.stream().mapToLong(note -> note.millis() + 1).reduce(nowMillis, Math::max);
-            place.putIfAbsent(new PlaceNote(backup.number(), result, millis, sinceMillis, id).name(), Bytes.EMPTY);
+            place.putIfAbsent(new PlaceNote(number, result, millis, sinceMillis, id).name(), Bytes.EMPTY);
             for (PlaceNote note : earlier) {
                 place.delete(note.name());
             }

@@ -186,12 +186,12 @@ final class BackupPlace {
             }
             stored = folder.key().isPresent() ? folder.content().get(MANIFEST) : stored;
         } catch (NoSuchFileException | ArchiveDamagedException e) {
-            throw new UnusableManifestException(folder, e);
+            throw new UnusableManifestException(number, folder, e);
         }
         try {
             return Optional.of(new StoredBackup(number, folder, BackupManifest.decode(stored)));
         } catch (IOException e) {
-            throw new UnusableManifestException(folder, e);
+            throw new UnusableManifestException(number, folder, e);
         }
     }
 

@@ -120,8 +120,9 @@ final class BackupRestore {
             steps.add(() -> settings.restoreZones(target.nodes()));
         }
         steps.add(() -> restoreLineage(existing.keySet()));
-        steps.add(() ->
-                settings.noteSchedule(backup.place().toString(), scope.shards().isEmpty() && !scope.independent()));
+        steps.add(() -> settings.noteSchedule(
+                backup.place().toString(),
+                chosen.size() == backup.manifest().shards().size() && !scope.independent()));
         steps.addAll(stateSteps(shards));
         if (withSettings) {
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
@@ -206,7 +207,8 @@ final class BackupRestore {
     }
 
     static String unfinished(IOException cause) {
-        return BackupException.describe(cause) + "; the restore is unfinished, so repeat this command";
+        return BackupException.describe(cause)
+                + "; the restore is unfinished, so repeat this command; if newer backups exist by then, name this one with --number";
     }
 
     /** Returns the failure for a backup that cannot be used. */

@@ -63,9 +63,14 @@ final class PlaceSurvey {
         return survey;
     }
 
-    /** Lists the place again, and reads only the new manifests. */
+    /** Lists the place again. It reads no manifest twice, unless its folder has lost objects, and so may be that of another run. */
     PlaceSurvey again() throws IOException {
-        return of(place, PlaceListing.of(place.root()), contents);
+        PlaceListing now = PlaceListing.of(place.root());
+        Map<Integer, Contents> unchanged = new HashMap<>(contents);
+        unchanged.keySet().removeIf(number -> !now.folders()
+                .getOrDefault(number, Collections.emptyNavigableSet())
+                .containsAll(listing.folders().get(number)));
+        return of(place, now, unchanged);
     }
 
     /** Returns this survey if the place has the same objects, and otherwise a new one. */
@@ -123,6 +128,17 @@ final class PlaceSurvey {
         return states.keySet().stream()
                 .filter(number -> List.of(wanted).contains(states.get(number)))
                 .toList();
+    }
+
+    /**
+     * Returns whether a folder without a manifest was a scheduled backup, which may need the objects of earlier ones. Without a note, it is
+     * what a run wrote after its claim had ended.
+     */
+    boolean wasScheduled(int number) {
+        return notesOf(number).stream()
+                        .anyMatch(
+                                note -> note.kind() == PlaceNote.Kind.VERIFIED || note.kind() == PlaceNote.Kind.PINNED)
+                && listing.folders().get(number).stream().anyMatch(name -> name.contains("/outline/"));
     }
 
     /** Returns why the manifests that cannot be used cannot, by number. */

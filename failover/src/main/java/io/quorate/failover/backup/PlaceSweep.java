@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Deletes backups. Its safety rests on the place alone, so it holds however late a step is taken:
@@ -18,7 +19,7 @@ import java.util.TreeSet;
  *   <li>It marks the backups as expired. A restore or a scheduled run that starts later does not use them.
  *   <li>It surveys the place again. One that started earlier has left its hold or its claim by then.
  *   <li>It deletes the objects of the marked backups that no other manifest and no hold needs. Scheduled backups stay whole while a
- *       scheduled run has a claim, or a manifest is unreadable, because nothing tells what those need.
+ *       scheduled run has a claim, or a manifest is unreadable or missing, because nothing tells what those need.
  *   <li>The manifest and the mark go last, so that a later sweep finishes an interrupted one.
  * </ol>
  */
@@ -67,7 +68,9 @@ final class PlaceSweep {
         int newest = survey.listing().folders().isEmpty()
                 ? 0
                 : survey.listing().folders().lastKey();
-        int unknownNeeds = survey.numbers(State.OPEN, State.UNREADABLE).stream()
+        int unknownNeeds = Stream.concat(
+                        survey.numbers(State.OPEN, State.UNREADABLE).stream(),
+                        survey.numbers(State.WITHOUT_MANIFEST).stream().filter(survey::wasScheduled))
                 .filter(number -> !doomed.contains(number))
                 .reduce(0, Math::max);
         for (int number : doomed) {

@@ -41,6 +41,7 @@ final class PlaceUpkeep {
 
     private final ReadBack readBack = new ReadBack();
     private Optional<PlaceSurvey> last = Optional.empty();
+    private long manifestsReadMillis;
 
     /**
      * Checks that the node sees the schedule's place. A rule of the storage may delete the marker and the owner for their age, so they are
@@ -74,7 +75,9 @@ final class PlaceUpkeep {
             boolean afterRun,
             long readBytes)
             throws IOException {
-        Optional<PlaceSurvey> earlier = last.filter(any -> !afterRun);
+        boolean isRecent = Math.abs(cluster.nowMillis() - manifestsReadMillis) < readingMillis(schedule);
+        Optional<PlaceSurvey> earlier = last.filter(any -> !afterRun && isRecent);
+        manifestsReadMillis = earlier.isPresent() ? manifestsReadMillis : cluster.nowMillis();
         last = Optional.empty();
         PlaceSurvey survey = earlier.isPresent() ? earlier.get().unlessChanged() : PlaceSurvey.of(place);
         List<SurveyedBackup> own = survey.scheduledBy(cluster.id());
@@ -170,6 +173,13 @@ final class PlaceUpkeep {
                 .filter(number -> recent.contains(number) || before.watched().contains(number))
                 .forEach(number -> damage.put(
                         number, "it has vanished from the place; check the storage and its lifecycle rules"));
+        // The schedule may have been set again since it knew what such a backup held.
+        survey.numbers(State.WITHOUT_MANIFEST).stream()
+                .filter(number -> damage.containsKey(number)
+                        || !before.kept().contains(number)
+                        || before.damaged().contains(number))
+                .filter(survey::wasScheduled)
+                .forEach(number -> damage.put(number, "its manifest is missing; put that back, or delete the backup"));
         return damage;
     }
 

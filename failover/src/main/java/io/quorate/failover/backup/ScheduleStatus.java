@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param lastNumber the number of the newest backup that the schedule has finished
  * @param lastComplete when its newest complete backup began
  * @param age the time since then, or since the schedule was set if it has no complete backup yet
- * @param overdue whether the age exceeds two periods and ten seconds
+ * @param overdue whether the age exceeds two periods and ten seconds, or the first backup has failed three times
  * @param next when the next run is due; it is in the past while a run lasts
  * @param problems why the latest run failed, or else its warnings
  */

@@ -19,6 +19,9 @@ public record StoredSchedule(UUID id, String place, long everyMillis, int keep, 
 
     private static final long GRACE_MILLIS = 10_000;
     private static final long FIRST_RETRY_MILLIS = 5_000;
+    /** A schedule that has never made a backup is overdue after these, however long its period is. */
+    private static final int FAILURES_OF_FIRST_RUN = 3;
+
     private static final int MAX_DOUBLINGS = 8;
     private static final int MAX_PROBLEMS = 5;
     private static final int MAX_PROBLEM_CHARS = 500;
@@ -121,7 +124,8 @@ public record StoredSchedule(UUID id, String place, long everyMillis, int keep, 
                 Optional.of(history.number).filter(number -> number > 0),
                 Optional.of(history.completeMillis).filter(millis -> millis > 0).map(Instant::ofEpochMilli),
                 Duration.ofMillis(Math.max(0, ageMillis)),
-                Math.abs(ageMillis) > 2 * everyMillis + GRACE_MILLIS,
+                Math.abs(ageMillis) > 2 * everyMillis + GRACE_MILLIS
+                        || history.number == 0 && history.failures >= FAILURES_OF_FIRST_RUN,
                 Instant.ofEpochMilli(dueMillis(nowMillis)),
                 history.problems);
     }

@@ -7,13 +7,16 @@ import java.nio.file.NoSuchFileException;
 final class UnusableManifestException extends IOException {
     private static final long serialVersionUID = 1;
 
-    UnusableManifestException(BackupFolder folder, IOException cause) {
+    final int number;
+
+    UnusableManifestException(int number, BackupFolder folder, IOException cause) {
         super(
                 folder + " cannot be used: "
                         + (cause instanceof NoSuchFileException
                                 ? "it is incomplete, because its manifest is missing"
                                 : BackupException.describe(cause)),
                 cause);
+        this.number = number;
     }
 
     boolean isMissing() {

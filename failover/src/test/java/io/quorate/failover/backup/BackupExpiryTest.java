@@ -304,6 +304,38 @@ class BackupExpiryTest {
     }
 
     @Test
+    void aLastCopyWithoutItsManifestIsWholeAgainOnceThatIsPutBack() throws IOException {
+        start(1, 0);
+        cluster.write(CARTS);
+        run(2);
+        cluster.remove(CARTS);
+        run(1);
+        Bytes manifest = memory.objects.remove("backup-2/manifest");
+        run(1);
+
+        cluster.metadata = cluster.metadata.declare(Optional.empty(), clock.get());
+        cluster.schedule(1);
+        run(3);
+        assertThat(cluster.codes()).containsExactly("backup_damaged");
+
+        memory.objects.put("backup-2/manifest", manifest);
+        assertThat(goodBackups()).containsExactly(2, 7);
+    }
+
+    @Test
+    void aDamagedManifestThatACommandFindsIsReportedBeforeTheNextRun() throws IOException {
+        start(2, 1);
+        cluster.work();
+        memory.flipABit("backup-1/manifest");
+
+        assertThatThrownBy(() -> BackupCheck.run(cluster.place(), Optional.empty(), PlaceService.silent(), clock::get))
+                .hasMessageContaining("damaged");
+        cluster.work();
+
+        assertThat(cluster.codes()).contains("backup_damaged");
+    }
+
+    @Test
     void aRecoveryThatLosesNothingKeepsNoBackup() throws IOException {
         start(1, 2);
         cluster.recover(ORDERS, 0);

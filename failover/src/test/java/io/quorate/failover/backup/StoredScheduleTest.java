@@ -66,6 +66,14 @@ class StoredScheduleTest {
     }
 
     @Test
+    void aFirstBackupThatKeepsFailingIsOverdueBeforeItsPeriodsPass() {
+        StoredSchedule twice = fresh.failed(START, "down").failed(START, "down");
+
+        assertThat(twice.status(START).overdue()).isFalse();
+        assertThat(twice.failed(START, "down").status(START).overdue()).isTrue();
+    }
+
+    @Test
     void aScheduleThatWouldKeepNothingOrNeverPauseIsRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> new BackupSchedule("/a", Duration.ofHours(1), 0));
         assertThatIllegalArgumentException().isThrownBy(() -> new BackupSchedule("/a", Duration.ofMillis(999), 1));
