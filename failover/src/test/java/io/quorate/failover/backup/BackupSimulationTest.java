@@ -70,6 +70,7 @@ class BackupSimulationTest {
 
         private boolean isDamaged;
         private boolean hasRot;
+        private boolean isRolledBack;
 
         Run(int seed, Interleaving tasks) {
             this.random = new Random(seed * 0x9e3779b97f4a7c15L);
@@ -171,6 +172,7 @@ class BackupSimulationTest {
                         .filter(task -> task.name.equals("work of " + clusters.indexOf(cluster)))
                         .forEach(tasks::kill);
                 cluster.rollBack(images.get(cluster));
+                isRolledBack = true;
             }
         }
 
@@ -310,7 +312,12 @@ class BackupSimulationTest {
             owner.run();
             List<Integer> damaged = owner.metadata.ledger().place().damaged();
             trace.add("settles with " + owner.findings());
-            assertThat(late.containsAll(damaged) || isDamaged)
+            // Metadata that went back in time misses the last copies that were deleted since, and cannot know why they
+            // are gone.
+            List<Integer> forgotten =
+                    isRolledBack ? owner.metadata.ledger().place().lostCopies() : List.of();
+            assertThat(damaged.stream().allMatch(number -> late.contains(number) || forgotten.contains(number))
+                            || isDamaged)
                     .as("backups are reported as damaged")
                     .isTrue();
             BackupDeletion.run(owner.place(), damaged, true, PlaceService.silent(), clock.get());
