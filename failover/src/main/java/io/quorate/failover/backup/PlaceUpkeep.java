@@ -111,7 +111,9 @@ final class PlaceUpkeep {
             expired.addAll(plan.expired());
             expired.addAll(leftovers(survey, before, damage.keySet()));
             PlaceSweep sweep = new PlaceSweep(survey, cluster.nowMillis());
-            sweep.run(expired, plan.firstKept(), before.watched());
+            // A mark stays until the metadata has stopped expecting its backup, or a crash here would make that look
+            // lost.
+            sweep.run(expired, plan.firstKept(), Set.copyOf(before.kept()));
             undeleted = sweep.failure();
         }
         damage.keySet().removeAll(expired);

@@ -96,6 +96,7 @@ class BackupExpiryTest {
 
         outliveTheLayers();
         run(1);
+        cluster.work();
         assertThat(goodBackups()).containsExactly(1, 4);
         assertThat(directory.toFile().list((parent, name) -> name.startsWith("backup-")))
                 .containsExactlyInAnyOrder("backup-1", "backup-4");
@@ -222,7 +223,7 @@ class BackupExpiryTest {
                 assertThatThrownBy(() -> delete(false, 1)).hasMessageContaining("being restored");
                 hold.release();
             }
-            run(1);
+            run(2);
             assertThat(memory.list("backup-1/")).isEmpty();
         }
     }
@@ -540,6 +541,7 @@ class BackupExpiryTest {
             }
             outliveTheLayers();
             run(1);
+            cluster.work();
             assertThat(memory.list("backup-")).as("killed at call %d", call).hasSize(4);
             assertThat(cluster.codes()).isEmpty();
         }
