@@ -4,10 +4,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchiveStore;
-import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
@@ -21,11 +18,10 @@ import java.util.stream.Stream;
 
 /**
  * Presents a layered state as an archive, which is what a restore loads. It keeps only the archive's manifest, and rebuilds each object
- * from the layers when it is read. That is fast if each thread reads the objects in order. Thread-safe.
+ * from the layers when it is read. An object is one part, so that nothing is copied together. That is fast if each thread reads the objects in order. Thread-safe.
  */
 final class RebuiltArchive implements ArchiveStore {
     private static final String STATE_OBJECTS = "state/";
-    private static final int OBJECT_BYTES = 2 << 20;
 
     private final ArchiveStore place;
     private final LayeredState state;
@@ -67,15 +63,10 @@ final class RebuiltArchive implements ArchiveStore {
         }
 
         Bytes next() throws IOException {
-            Encoder object = new Encoder();
-            while (copy.isEmpty() && object.view().length() < OBJECT_BYTES) {
-                ShippedState part = parts.next();
-                object.raw(LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.NONE))
-                        .encoded());
-                copy = part.last() ? Optional.of(part.copy()) : Optional.empty();
-            }
+            ShippedState part = parts.next();
+            copy = part.last() ? Optional.of(part.copy()) : Optional.empty();
             number++;
-            return object.view();
+            return part.toRecord(Compression.NONE).encoded();
         }
     }
 

@@ -4,6 +4,8 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
 import java.util.Objects;
@@ -101,6 +103,11 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
         return (encoded.at(3) & 1) != 0;
     }
 
+    /** Returns whether the rows of an encoded part are compressed. */
+    static boolean isCompressed(Bytes encoded) {
+        return encoded.at(1) != Compression.NONE.ordinal();
+    }
+
     /** The same with the {@link Copy#checksum}, which a standby takes from the last part. */
     public ShippedState withChecksum(int checksum) {
         Copy known = new Copy(copy.id(), copy.history(), copy.lsn(), copy.clusterTimeMillis(), checksum);
@@ -109,14 +116,26 @@ public record ShippedState(Copy copy, int number, boolean last, boolean appends,
 
     /** The form that {@link #decode} reads, no longer than without compression. */
     public Bytes encode(Compression compression) {
+        List<Bytes> pieces = headerAndBody(compression);
+        Encoder out = new Encoder(pieces.get(0).length() + pieces.get(1).length());
+        pieces.forEach(out::raw);
+        return out.toBytes();
+    }
+
+    /** Returns the record whose payload is this part. */
+    public LogRecord toRecord(Compression compression) {
+        return LogRecord.joining(EntryKind.STATE, headerAndBody(compression));
+    }
+
+    private List<Bytes> headerAndBody(Compression compression) {
         Bytes plain = encodeRows();
         Bytes body = compression.shrink(plain).orElse(plain);
-        Encoder out = new Encoder(HEADER_BYTES + copy.history().encodedBytes() + body.length());
+        Encoder out = new Encoder(HEADER_BYTES + copy.history().encodedBytes());
         out.u8(VERSION).u8((body == plain ? Compression.NONE : compression).ordinal());
         out.u8(range.keyspace()).u8((last ? 1 : 0) | (appends ? 2 : 0)).i32(number);
         out.u64(copy.id()).u64(copy.lsn().value()).u64(copy.clusterTimeMillis());
         out.i32(copy.checksum()).i32(plain.length());
-        return out.raw(copy.history().encode()).raw(body).toBytes();
+        return List.of(out.raw(copy.history().encode()).view(), body);
     }
 
     private Bytes encodeRows() {

@@ -15,15 +15,13 @@ import io.quorate.wal.archive.SnapshotFile;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.EntryKind;
-import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
-import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.ShippedState;
+import io.quorate.wal.ship.StateRecords;
 import java.io.ByteArrayOutputStream;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -93,11 +91,7 @@ final class SnapshotOperations {
                 return new BackupOps.Begun(Optional.empty());
             }
         }
-        return new BackupOps.Begun(Optional.of(start(
-                shard,
-                (part, page) -> page.writeBytes(LogRecord.sessionless(EntryKind.STATE, part.encode(Compression.LZ4))
-                        .encoded()
-                        .toArray()))));
+        return new BackupOps.Begun(Optional.of(start(shard, new StateRecords()::write)));
     }
 
     private LogOps.Snapshot start(HostedShard shard, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
