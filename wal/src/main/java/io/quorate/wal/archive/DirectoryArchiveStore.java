@@ -45,7 +45,7 @@ public final class DirectoryArchiveStore implements ArchiveStore {
             return false;
         }
         Path written = target.resolveSibling(UNFINISHED + UUID.randomUUID());
-        DurableFiles.writeAtomically(written, content.buffer());
+        DurableFiles.replace(written, content.buffer()); // The directory is synced once, after the link.
         try {
             Files.createLink(target, written);
             return true;
