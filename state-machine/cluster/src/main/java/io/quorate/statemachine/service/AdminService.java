@@ -11,6 +11,7 @@ import java.security.Principal;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.apache.ratis.thirdparty.io.grpc.BindableService;
@@ -42,21 +43,25 @@ public final class AdminService implements BindableService {
 
     private CompletableFuture<WireMessage> answer(ServerCall<WireMessage, WireMessage> call, Bytes message) {
         AdminCall request = AdminCall.decode(message);
+        Supplier<CompletableFuture<Bytes>> run = () -> CallAccess.of(call)
+                .map(access -> handler.callAs(access.caller(), request.operation(), request.json()))
+                .orElseGet(() -> handler.call(
+                        request.operation(),
+                        request.json(),
+                        principal(call),
+                        CallAccess.addressOf(call.getAttributes())));
+        return reply(request, () -> arguments.run(request.json(), run)).thenApply(AdminReply::encode);
+    }
+
+    static CompletableFuture<AdminReply> reply(AdminCall request, Supplier<CompletableFuture<Bytes>> run) {
         CompletableFuture<Bytes> done;
         try {
-            done = arguments.run(request.json(), () -> CallAccess.of(call)
-                    .map(access -> handler.callAs(access.caller(), request.operation(), request.json()))
-                    .orElseGet(() -> handler.call(
-                            request.operation(),
-                            request.json(),
-                            principal(call),
-                            CallAccess.addressOf(call.getAttributes()))));
+            done = run.get();
         } catch (RuntimeException refused) {
             done = CompletableFuture.failedFuture(refused);
         }
-        return done.handle((json, failure) -> failure == null
-                ? new AdminReply.Done(json).encode()
-                : failed(request.operation(), failure).encode());
+        return done.handle(
+                (json, failure) -> failure == null ? new AdminReply.Done(json) : failed(request.operation(), failure));
     }
 
     private static AdminReply failed(String operation, Throwable failure) {

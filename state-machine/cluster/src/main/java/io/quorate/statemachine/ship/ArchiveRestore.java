@@ -10,6 +10,7 @@ import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.WallTimes;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -38,6 +40,7 @@ public final class ArchiveRestore {
     private final Optional<AccessToken> token;
     private final Progress progress;
     private boolean inherited;
+    private Function<String, Optional<StandbyLink>> localLinks = address -> Optional.empty();
 
     /** Hears how far a restore is. */
     @FunctionalInterface
@@ -101,7 +104,23 @@ public final class ArchiveRestore {
      * @throws IOException if the archive cannot be read, or the standby does not take it
      */
     public Lsn send(ShardId standby, List<String> addresses, Until until) throws IOException {
-        return send(standby, addresses, address -> new GrpcStandbyLink(address, tls, token), until);
+        return send(standby, addresses, this::connect, until);
+    }
+
+    private StandbyLink connect(String address) {
+        return localLinks.apply(address).orElseGet(() -> new GrpcStandbyLink(address, tls, token));
+    }
+
+    /** Takes requests for the standbys of a node in this process. */
+    public interface Receiver {
+        CompletableFuture<ShipAnswer> take(ShipRequest request);
+    }
+
+    /** Bypasses the network for an address that has a receiver in this process. */
+    public ArchiveRestore preferring(Function<String, Optional<Receiver>> receivers, ThreadOwner threads) {
+        localLinks = address ->
+                receivers.apply(address).map(found -> new LocalStandbyLink(() -> receivers.apply(address), threads));
+        return this;
     }
 
     /** Marks the entries as {@linkplain ShippedEntries#inherited inherited}, which needs feature level 10 at the receiver. */

@@ -1,6 +1,8 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.access.AccessRole;
+import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
@@ -54,6 +56,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminService;
 import io.quorate.statemachine.service.ChunkService;
 import io.quorate.statemachine.service.ClientService;
+import io.quorate.statemachine.service.LocalPort;
 import io.quorate.statemachine.service.PortLimits;
 import io.quorate.statemachine.service.QuorateServices;
 import io.quorate.statemachine.service.ServedNode;
@@ -264,7 +267,7 @@ public final class QuorateNode implements AutoCloseable {
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
         Optional<ClaimFile> claim = resumeClaim(directory);
         this.extras = extras;
-        this.connector = new AdminConnector(config.tls(), threads);
+        this.connector = new AdminConnector(config.tls(), threads, this::localPort);
         this.bootstrap = extras.bootstrap()
                 .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, duties));
         this.client = new EmbeddedClient(this, config, bootstrap);
@@ -657,6 +660,15 @@ public final class QuorateNode implements AutoCloseable {
     /** Takes what primaries send to standbys here; empty while there are no shards. */
     public Optional<ShipService> standbys() {
         return host().map(this::standbysOf);
+    }
+
+    /** Without the role node, this node goes through its port, which checks and audits each call. */
+    private Optional<LocalPort> localPort(String address) {
+        Caller self = access.identify(
+                config.tls().map(files -> TlsManagers.keys(files).chain().get(0)), Optional.empty());
+        return address.equals(config.address()) && self.has(AccessRole.NODE)
+                ? standbys().map(ship -> new LocalPort(self, operations, ship))
+                : Optional.empty();
     }
 
     private ShipService standbysOf(RatisShardHost shards) {

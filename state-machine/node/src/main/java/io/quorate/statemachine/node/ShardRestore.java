@@ -190,6 +190,7 @@ public final class ShardRestore {
             ask(member, ShardOps.PRELOAD, arguments);
             if (!readsItself(member, arguments, heard)) {
                 new ArchiveRestore(archive.another(), admin.tls(), admin.token(), heard)
+                        .preferring(at -> calls.localPort(at).map(port -> port.standbys()::take), calls.threads())
                         .send(shard.shard(), List.of(member.address()), until);
             }
             long deadline = calls.deadline();

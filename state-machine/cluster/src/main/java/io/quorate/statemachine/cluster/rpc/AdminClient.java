@@ -13,6 +13,7 @@ import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.service.LocalPort;
 import io.quorate.statemachine.wire.AdminCall;
 import io.quorate.statemachine.wire.AdminReply;
 import io.quorate.statemachine.wire.WireMessage;
@@ -23,6 +24,7 @@ import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
@@ -46,6 +48,8 @@ public final class AdminClient implements AutoCloseable {
     private final NodeChannels channels;
     private final Runnable release;
     private final ThreadOwner threads;
+    private final Function<String, Optional<LocalPort>> localPorts;
+    private volatile boolean closed;
     private volatile Optional<PeerId> sender = Optional.empty();
 
     public AdminClient(Optional<TlsFiles> tls) {
@@ -61,6 +65,15 @@ public final class AdminClient implements AutoCloseable {
     }
 
     AdminClient(NodeChannels channels, Runnable release, ThreadOwner threads) {
+        this(channels, release, threads, address -> Optional.empty());
+    }
+
+    AdminClient(
+            NodeChannels channels,
+            Runnable release,
+            ThreadOwner threads,
+            Function<String, Optional<LocalPort>> localPorts) {
+        this.localPorts = localPorts;
         this.channels = channels;
         this.release = release;
         this.threads = threads;
@@ -86,9 +99,25 @@ public final class AdminClient implements AutoCloseable {
         return parse(exchange(address, operation, arguments, timeout), address);
     }
 
-    Bytes exchange(String address, String operation, ObjectNode arguments, Duration timeout) {
+    /** Returns nothing after a close or an interrupt, so that the call fails as any other does. */
+    Optional<LocalPort> localPort(String address) {
+        return closed || Thread.currentThread().isInterrupted() ? Optional.empty() : localPorts.apply(address);
+    }
+
+    /** A call of this client's own node bypasses the network and has no timeout, so the operation must not wait long. */
+    Bytes fetch(String address, String operation, ObjectNode arguments, Duration timeout) {
+        return localPort(address)
+                .map(port -> contentOf(port.call(request(operation, arguments))))
+                .orElseGet(() -> exchange(address, operation, arguments, timeout));
+    }
+
+    private AdminCall request(String operation, ObjectNode arguments) {
         ObjectNode sent = sender.map(self -> AdminSender.name(self, arguments)).orElse(arguments);
-        WireMessage request = new AdminCall(operation, Bytes.utf8(sent.toString())).encode();
+        return new AdminCall(operation, Bytes.utf8(sent.toString()));
+    }
+
+    Bytes exchange(String address, String operation, ObjectNode arguments, Duration timeout) {
+        WireMessage request = request(operation, arguments).encode();
         // The first channel loads gRPC, which on a busy machine could use up the timeout.
         Channel channel = channels.to(address);
         CallWatch watch = new CallWatch();
@@ -111,7 +140,10 @@ public final class AdminClient implements AutoCloseable {
             throw new AdminException(
                     error, "node at " + address + " does not answer '" + operation + "': " + problem.text(), e);
         }
-        AdminReply reply = AdminReply.decode(answer.joined());
+        return contentOf(AdminReply.decode(answer.joined()));
+    }
+
+    private static Bytes contentOf(AdminReply reply) {
         if (reply instanceof AdminReply.Failed failed) {
             throw new AdminException(failed.error(), failed.message());
         }
@@ -154,6 +186,7 @@ public final class AdminClient implements AutoCloseable {
 
     @Override
     public void close() {
+        closed = true;
         release.run();
     }
 }

@@ -2,19 +2,29 @@ package io.quorate.statemachine.cluster.rpc;
 
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.LocalPort;
 import io.quorate.wal.engine.ThreadOwner;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The source of all admin clients on a node. They carry the node's certificate, and the node owns their threads. Thread-safe. */
 public final class AdminConnector implements AutoCloseable {
     private final Optional<TlsFiles> tls;
     private final ThreadOwner threads;
     private final NodeChannels shared;
+    private final Function<String, Optional<LocalPort>> localPorts;
 
     public AdminConnector(Optional<TlsFiles> tls, ThreadOwner threads) {
+        this(tls, threads, address -> Optional.empty());
+    }
+
+    /** @param localPorts returns the node's own port for its address, and nothing for any other */
+    public AdminConnector(
+            Optional<TlsFiles> tls, ThreadOwner threads, Function<String, Optional<LocalPort>> localPorts) {
+        this.localPorts = localPorts;
         this.tls = tls;
         this.threads = threads;
         this.shared = new NodeChannels(tls, Optional.empty());
@@ -31,7 +41,8 @@ public final class AdminConnector implements AutoCloseable {
      */
     public ClusterCalls open(List<String> seeds, Duration timeout, Consumer<String> progress) {
         NodeChannels own = new NodeChannels(tls, Optional.empty());
-        return new ClusterCalls(new AdminClient(own, own::close, threads), seeds, timeout, timeout, progress);
+        AdminClient client = new AdminClient(own, own::close, threads, localPorts);
+        return new ClusterCalls(client, seeds, timeout, timeout, progress);
     }
 
     /** Closes the shared connections. */

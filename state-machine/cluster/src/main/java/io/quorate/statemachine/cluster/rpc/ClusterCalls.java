@@ -21,6 +21,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.service.LocalPort;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -146,7 +147,12 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** Calls an operation that changes nothing, and answers with bytes instead of JSON. */
     public <Q> Bytes fetch(String address, AdminOperation<Q, Bytes> operation, Q request) {
-        return client.exchange(address, operation.name(), binding.addressed(AdminJson.write(request)), patience);
+        return client.fetch(address, operation.name(), binding.addressed(AdminJson.write(request)), patience);
+    }
+
+    /** Returns the port at an address, if these calls are made by the node that has it. */
+    public Optional<LocalPort> localPort(String address) {
+        return client.localPort(address);
     }
 
     <R> R send(String address, AdminOperation<?, R> operation, ObjectNode arguments, Duration timeout) {
