@@ -9,7 +9,13 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BinaryOperator;
 
 /**
  * A store that is being loaded: the application's keys go to RocksDB at once; the position and our own rows, which every batch changes, stay here
@@ -22,6 +28,9 @@ final class LoadingStore implements StateStore {
     private static final long HELD_BYTES = 32 << 20;
 
     private final RocksDbStateStore tables;
+    /** No greater key was ever written to the tables. A keyspace without writes is absent. */
+    private final Map<Keyspace, Bytes> greatestKeys = new EnumMap<>(Keyspace.class);
+
     private StateBatch held = new StateBatch();
     private Position position;
 
@@ -37,12 +46,45 @@ final class LoadingStore implements StateStore {
 
     @Override
     public StateView view(Keyspace keyspace) {
-        StateView written = tables.view(keyspace);
+        StateView written = new Written(keyspace);
         return OWN.contains(keyspace) ? new BatchTransaction(written, held, keyspace) : written;
+    }
+
+    /** Each part of a state looks for older rows. A seek in every memtable and table would usually find none. */
+    private final class Written implements StateView {
+        private final Keyspace keyspace;
+
+        Written(Keyspace keyspace) {
+            this.keyspace = keyspace;
+        }
+
+        private boolean reaches(Bytes key) {
+            return greatestKeys.containsKey(keyspace) && key.compareTo(greatestKeys.get(keyspace)) <= 0;
+        }
+
+        @Override
+        public Optional<Bytes> get(Bytes key) {
+            return reaches(key) ? tables.view(keyspace).get(key) : Optional.empty();
+        }
+
+        @Override
+        public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
+            if (reaches(from)) {
+                tables.view(keyspace).scan(from, to, visitor);
+            }
+        }
+    }
+
+    private void noteKeys(StateBatch batch, Keyspace keyspace) {
+        Set<Bytes> keys = batch.changes(keyspace).keySet();
+        if (!keys.isEmpty()) {
+            greatestKeys.merge(keyspace, Collections.max(keys).compact(), BinaryOperator.maxBy(Bytes::compareTo));
+        }
     }
 
     @Override
     public void write(StateBatch batch, Position newPosition) {
+        noteKeys(batch, Keyspace.USER);
         tables.writeAhead(batch, Keyspace.USER);
         for (Keyspace keyspace : OWN) {
             batch.changes(keyspace).forEach((key, value) -> value.map(Bytes::compact)
@@ -56,6 +98,7 @@ final class LoadingStore implements StateStore {
     }
 
     private void writeHeld() {
+        OWN.forEach(keyspace -> noteKeys(held, keyspace));
         tables.write(held, position);
         held = new StateBatch();
     }
