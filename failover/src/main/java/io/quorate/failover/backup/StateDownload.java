@@ -7,13 +7,14 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
-import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -28,8 +29,6 @@ final class StateDownload implements AutoCloseable {
     static final String BROKEN = "FAILED";
 
     private static final Logger log = LoggerFactory.getLogger(StateDownload.class);
-    /** Leaves room for the page that fills the object. */
-    private static final int BUFFER_BYTES = BackupFolder.OBJECT_BYTES + (2 << 20);
 
     private final ClusterCalls calls;
     private final ShardId shard;
@@ -50,7 +49,8 @@ final class StateDownload implements AutoCloseable {
 
     /** Returns nothing if the shard has no state yet. */
     static Optional<StateDownload> begin(ClusterCalls calls, ShardId shard, String address) {
-        return calls.call(address, BackupOps.BEGIN, new LogOps.Of(shard))
+        Optional<Boolean> smallPages = calls.localPort(address).map(port -> true);
+        return calls.call(address, BackupOps.BEGIN, new BackupOps.Begin(shard, smallPages))
                 .copy()
                 .map(id -> new StateDownload(calls, shard, address, id));
     }
@@ -61,15 +61,18 @@ final class StateDownload implements AutoCloseable {
         Archive.PieceWriter piece = archive.begin(ArchivePiece.Kind.STATE, Long.toHexString(id.id()));
         long sizeBytes = 0;
         while (copy.isEmpty()) {
-            Encoder object = new Encoder(BUFFER_BYTES);
-            while (copy.isEmpty() && object.view().length() < BackupFolder.OBJECT_BYTES) {
+            List<Bytes> object = new ArrayList<>();
+            long endBytes = sizeBytes + BackupFolder.OBJECT_BYTES;
+            while (copy.isEmpty() && sizeBytes < endBytes) {
                 Bytes page = nextPage();
-                object.raw(page);
+                if (!page.isEmpty()) {
+                    object.add(page);
+                }
                 sizeBytes += page.length();
                 progress.accept(sizeBytes);
             }
             awaitWritten();
-            writing = CompletableFuture.runAsync(() -> put(piece, object.view()), writer);
+            writing = CompletableFuture.runAsync(() -> put(piece, object), writer);
         }
         awaitWritten();
         if (!piece.finish(contentOf(copy.get()))) {
@@ -116,7 +119,7 @@ final class StateDownload implements AutoCloseable {
         }
     }
 
-    private static void put(Archive.PieceWriter piece, Bytes object) {
+    private static void put(Archive.PieceWriter piece, List<Bytes> object) {
         try {
             piece.put(object);
         } catch (IOException e) {

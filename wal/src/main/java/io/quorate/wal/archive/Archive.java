@@ -123,9 +123,16 @@ public final class Archive {
 
         /** @param object records, one behind the other */
         public void put(Bytes object) throws IOException {
-            putObject(ArchivePiece.objectName(kind, name, objects), object);
-            object.addTo(crc);
-            bytes += object.length();
+            put(List.of(object));
+        }
+
+        /** Writes one object, which is the concatenation of the slices. */
+        public void put(List<Bytes> slices) throws IOException {
+            putObject(ArchivePiece.objectName(kind, name, objects), slices);
+            for (Bytes slice : slices) {
+                slice.addTo(crc);
+                bytes += slice.length();
+            }
             objects++;
         }
 
@@ -146,9 +153,9 @@ public final class Archive {
         }
     }
 
-    private void putObject(String name, Bytes object) throws IOException {
+    private void putObject(String name, List<Bytes> slices) throws IOException {
         unnamed.add(name); // first: a put that fails may have had its effect
-        if (!store.putIfAbsent(name, object)) {
+        if (!SlicedStore.put(store, name, slices)) {
             unnamed.remove(name);
             throw new IOException("object " + name + " is there already");
         }
@@ -258,7 +265,7 @@ public final class Archive {
         }
         Bytes object = Bytes.wrap(whole.toByteArray());
         String objectName = "log/" + name;
-        putObject(objectName, object);
+        putObject(objectName, List.of(object));
         requireThere(objectName, 1);
         ArchivePiece first = parts.get(0);
         ArchivePiece last = parts.get(parts.size() - 1);
@@ -305,29 +312,38 @@ public final class Archive {
     public void read(ArchivePiece piece, Reader reader) throws IOException {
         CRC32C crc = new CRC32C();
         for (int i = 0; i < piece.objects(); i++) {
-            Bytes object;
+            List<Bytes> slices;
             try {
-                object = store.get(piece.object(i));
+                slices = SlicedStore.get(store, piece.object(i));
             } catch (java.nio.file.NoSuchFileException e) {
                 throw new ArchiveDamagedException(piece.object(i), "it is not there");
             }
-            object.addTo(crc);
-            List<LogRecord> records = new ArrayList<>();
-            try {
-                for (int at = 0; at < object.length(); ) {
-                    LogRecord record = LogRecord.decode(object, at);
-                    records.add(record);
-                    at += record.length();
-                }
-            } catch (CorruptFormatException e) {
-                throw new ArchiveDamagedException(piece.object(i), e.getMessage());
-            }
-            for (LogRecord record : records) {
+            slices.forEach(slice -> slice.addTo(crc));
+            for (LogRecord record : recordsOf(piece.object(i), slices)) {
                 reader.read(record);
             }
         }
         if ((int) crc.getValue() != piece.crc()) {
             throw new ArchiveDamagedException(piece.name(), "its checksum is not that of the manifest");
+        }
+    }
+
+    private static List<LogRecord> recordsOf(String name, List<Bytes> slices) throws ArchiveDamagedException {
+        List<LogRecord> records = new ArrayList<>();
+        try {
+            for (Bytes slice : slices) {
+                for (int at = 0; at < slice.length(); ) {
+                    LogRecord record = LogRecord.decode(slice, at);
+                    records.add(record);
+                    at += record.length();
+                }
+            }
+            return records;
+        } catch (CorruptFormatException e) {
+            if (slices.size() == 1) {
+                throw new ArchiveDamagedException(name, e.getMessage());
+            }
+            return recordsOf(name, List.of(SlicedStore.join(slices))); // The error then counts from the object's start.
         }
     }
 }

@@ -2,6 +2,9 @@ package io.quorate.wal.archive;
 
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogRecord;
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
@@ -23,8 +26,10 @@ import java.util.stream.Stream;
  * An archive in a directory, which all nodes of a shard have to see under the same path: a network file system. Its file system must know hard
  * links, by which a name is taken once.
  */
-public final class DirectoryArchiveStore implements ArchiveStore {
+public final class DirectoryArchiveStore implements SlicedStore {
     private static final String UNFINISHED = ".writing-";
+    /** Half of G1's smallest region; a larger array is humongous there. */
+    private static final int SMALL_BYTES = 512 << 10;
 
     private final Path root;
 
@@ -39,13 +44,19 @@ public final class DirectoryArchiveStore implements ArchiveStore {
 
     @Override
     public boolean putIfAbsent(String name, Bytes content) throws IOException {
+        return putSlices(name, List.of(content));
+    }
+
+    @Override
+    public boolean putSlices(String name, List<Bytes> slices) throws IOException {
         Path target = path(name);
         DurableFiles.createDirectories(target.getParent());
         if (Files.exists(target)) {
             return false;
         }
         Path written = target.resolveSibling(UNFINISHED + UUID.randomUUID());
-        DurableFiles.replace(written, content.buffer()); // The directory is synced once, after the link.
+        // The directory is synced once, after the link.
+        DurableFiles.replace(written, slices.stream().map(Bytes::buffer).toList());
         try {
             Files.createLink(target, written);
             return true;
@@ -60,6 +71,30 @@ public final class DirectoryArchiveStore implements ArchiveStore {
     @Override
     public Bytes get(String name) throws IOException {
         return Bytes.wrap(Files.readAllBytes(path(name)));
+    }
+
+    @Override
+    public List<Bytes> getSlices(String name) throws IOException {
+        List<Bytes> slices = new ArrayList<>();
+        try (DataInputStream in = new DataInputStream(new BufferedInputStream(Files.newInputStream(path(name))))) {
+            for (long left = Files.size(path(name)); left > 0; ) {
+                byte[] slice = new byte[left <= SMALL_BYTES ? (int) left : nextLength(in, left)];
+                in.readFully(slice);
+                slices.add(Bytes.wrap(slice));
+                left -= slice.length;
+            }
+        }
+        return slices;
+    }
+
+    /** Returns the length that the next record declares. If that is impossible, any length will do, because the decoder refuses it. */
+    private static int nextLength(DataInputStream in, long leftBytes) throws IOException {
+        in.mark(Integer.BYTES);
+        int length = in.readInt();
+        in.reset();
+        return length < LogRecord.HEADER_BYTES || length > Math.min(leftBytes, LogRecord.MAX_BYTES)
+                ? SMALL_BYTES
+                : length;
     }
 
     @Override

@@ -14,6 +14,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 
 /**
  * Changes to files and directories that survive a power loss once the method has returned.
@@ -57,9 +58,14 @@ public final class DurableFiles {
      * until the directory is synced. For callers that sync it for several changes at once.
      */
     public static void replace(Path target, ByteBuffer content) throws DurabilityException {
+        replace(target, List.of(content));
+    }
+
+    /** The same for the concatenation of several buffers. */
+    public static void replace(Path target, List<ByteBuffer> content) throws DurabilityException {
         Path temporary = temporaryOf(target);
         try {
-            writeAndSync(temporary, content.duplicate());
+            writeAndSync(temporary, content);
             rename(temporary, target);
         } catch (DurabilityException e) {
             try {
@@ -235,11 +241,14 @@ public final class DurableFiles {
         }
     }
 
-    private static void writeAndSync(Path file, ByteBuffer content) throws DurabilityException {
+    private static void writeAndSync(Path file, List<ByteBuffer> content) throws DurabilityException {
         try (FileChannel channel = FileChannel.open(
                 file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            while (content.hasRemaining()) {
-                channel.write(content);
+            for (ByteBuffer buffer : content) {
+                ByteBuffer rest = buffer.duplicate();
+                while (rest.hasRemaining()) {
+                    channel.write(rest);
+                }
             }
             force(channel, file, Step.SYNC_FILE);
         } catch (DurabilityException e) {

@@ -15,8 +15,8 @@ import java.util.UUID;
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class BackupOps {
     /** Goes to a shard's leader, or to any replica of a gossip shard. {@link LogOps#END_SNAPSHOT} cancels the copy. */
-    public static final AdminOperation<LogOps.Of, Begun> BEGIN = new AdminOperation<>(
-            "backup.begin", LogOps.Of.class, Begun.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
+    public static final AdminOperation<Begin, Begun> BEGIN = new AdminOperation<>(
+            "backup.begin", Begin.class, Begun.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
     /** Answers once with the next records of kind {@code STATE}, or with no bytes if they are not ready yet. */
     public static final AdminOperation<LogOps.Snapshot, Bytes> READ =
             read("backup.read", LogOps.Snapshot.class, Bytes.class, Access.OPERATOR);
@@ -35,6 +35,9 @@ public final class BackupOps {
 
     /** Removes the mark's shard if that still awaits its state, and so cannot have taken a write. Release 0.3 lacks it. */
     public static final AdminOperation<Mark, Empty> DISCARD = change("restore.discard", Mark.class, Empty.class);
+
+    /** @param smallPages true if calls cost the reader less than large arrays do, because it is on the same node */
+    public record Begin(ShardId shard, Optional<Boolean> smallPages) implements ShardRequest {}
 
     /** @param copy empty if the shard has no state yet */
     public record Begun(Optional<LogOps.Snapshot> copy) {}

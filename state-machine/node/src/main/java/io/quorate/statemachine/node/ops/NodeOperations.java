@@ -242,7 +242,10 @@ public final class NodeOperations implements AdminHandler {
         onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
         serve(LogOps.READ_SNAPSHOT, snapshots::read);
         serve(LogOps.END_SNAPSHOT, snapshots::end);
-        add(BackupOps.BEGIN, (request, call) -> snapshots.beginBackup(replica(request.shard()), timeout(call)));
+        add(
+                BackupOps.BEGIN,
+                (request, call) -> snapshots.beginBackup(
+                        replica(request.shard()), request.smallPages().orElse(false), timeout(call)));
         serve(BackupOps.READ, request -> snapshots.read(request).bytes().orElse(Bytes.EMPTY));
         serve(BackupOps.CHAIN, request -> chainOf(replica(request.shard())));
         serve(BackupOps.MARKS, request -> RestoreMarks.list(metadata()));

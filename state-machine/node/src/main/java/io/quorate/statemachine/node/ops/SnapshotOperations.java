@@ -43,6 +43,9 @@ import org.slf4j.LoggerFactory;
 final class SnapshotOperations {
     private static final Logger log = LoggerFactory.getLogger(SnapshotOperations.class);
     private static final int PAGE_BYTES = 1 << 20;
+    /** With the part that fills it, such a page stays below 512 KiB, from which G1 treats an array as humongous in a small heap. */
+    private static final int SMALL_PAGE_BYTES = 128 << 10;
+
     private static final int MOST_AT_ONCE = 4;
     private static final long LOOK_MILLIS = 200;
     /** A reader that has not asked for so long is taken for dead. */
@@ -72,11 +75,14 @@ final class SnapshotOperations {
         if (shard.status().applied().value() == 0) {
             throw new AdminException("REFUSED", "shard " + name + " has no entry yet: there is nothing to keep");
         }
-        return start(shard, new SnapshotFile.Writer(name, shard.descriptor().application())::write);
+        return start(
+                shard,
+                PAGE_BYTES,
+                new SnapshotFile.Writer(name, shard.descriptor().application())::write);
     }
 
     /** Begins a copy whose pages hold only the state's records. The shard may also be a standby or a gossip shard. */
-    BackupOps.Begun beginBackup(HostedShard shard, Duration timeout) {
+    BackupOps.Begun beginBackup(HostedShard shard, boolean smallPages, Duration timeout) {
         if (shard.ordering() == Ordering.TOTAL) {
             VersionOperations.checkLeads(shard);
             try {
@@ -91,14 +97,16 @@ final class SnapshotOperations {
                 return new BackupOps.Begun(Optional.empty());
             }
         }
-        return new BackupOps.Begun(Optional.of(start(shard, new StateRecords()::write)));
+        return new BackupOps.Begun(
+                Optional.of(start(shard, smallPages ? SMALL_PAGE_BYTES : PAGE_BYTES, new StateRecords()::write)));
     }
 
-    private LogOps.Snapshot start(HostedShard shard, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
+    private LogOps.Snapshot start(
+            HostedShard shard, int pageBytes, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
         ThreadOwner threads = hostThreads.get();
         long id = admit();
         threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH)
-                .newThread(() -> copy(shard, id, format, threads))
+                .newThread(() -> copy(shard, id, pageBytes, format, threads))
                 .start();
         return new LogOps.Snapshot(id);
     }
@@ -117,12 +125,16 @@ final class SnapshotOperations {
     }
 
     private void copy(
-            HostedShard shard, long id, BiConsumer<ShippedState, ByteArrayOutputStream> format, ThreadOwner threads) {
+            HostedShard shard,
+            long id,
+            int pageBytes,
+            BiConsumer<ShippedState, ByteArrayOutputStream> format,
+            ThreadOwner threads) {
         try {
             ByteArrayOutputStream page = new ByteArrayOutputStream();
             StateCopy.Receiver receiver = part -> {
                 format.accept(part, page);
-                return page.size() < PAGE_BYTES && !part.last() || hand(shard, id, taken(page, part), threads);
+                return page.size() < pageBytes && !part.last() || hand(shard, id, taken(page, part), threads);
             };
             if (shard instanceof MultiMasterReplica replica) {
                 replica.copyState(id, Batching.DEFAULT.bytes(), receiver);
