@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.archive.SealedArchiveStore;
+import io.quorate.wal.archive.SlicedStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.util.List;
@@ -13,7 +14,7 @@ import java.util.Optional;
  *
  * @param prefix empty, or ends with a slash
  */
-record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) implements ArchiveStore {
+record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) implements SlicedStore {
     /** An object ends once it has reached this size. */
     static final int OBJECT_BYTES = 8 << 20;
 
@@ -66,6 +67,16 @@ record BackupFolder(ArchiveStore root, String prefix, Optional<Bytes> key) imple
     @Override
     public Bytes get(String name) throws IOException {
         return root.get(prefix + name);
+    }
+
+    @Override
+    public boolean putSlices(String name, List<Bytes> slices) throws IOException {
+        return SlicedStore.put(root, prefix + name, slices);
+    }
+
+    @Override
+    public List<Bytes> getSlices(String name) throws IOException {
+        return SlicedStore.get(root, prefix + name);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.SlicedStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.time.Duration;
@@ -15,7 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /** Shows another thread whether a place hangs, and tells a failure of the place from one of the cluster. Thread-safe. */
-final class WatchedStore implements ArchiveStore {
+final class WatchedStore implements SlicedStore {
     /** Opens a place, which may hang as well. */
     interface Opening {
         ArchiveStore open() throws IOException;
@@ -86,6 +87,16 @@ final class WatchedStore implements ArchiveStore {
     @Override
     public Bytes get(String object) throws IOException {
         return watch(store -> store.get(object));
+    }
+
+    @Override
+    public boolean putSlices(String object, List<Bytes> slices) throws IOException {
+        return watch(store -> SlicedStore.put(store, object, slices));
+    }
+
+    @Override
+    public List<Bytes> getSlices(String object) throws IOException {
+        return watch(store -> SlicedStore.get(store, object));
     }
 
     @Override
