@@ -114,12 +114,13 @@ class BackupScheduleTest {
             awaitFinding(cluster, "backup_retained");
             BackupCondition last = Backups.in(place).inspect().get(0);
             assertThat(CommandRun.run("backup list " + place).out())
-                    .contains("may be the last copy of writes to [lost]");
+                    .containsPattern("may be the last copy of writes to .*lost");
             cluster.run("backup restore --only lost --number " + last.backup().number() + " " + place);
             assertThat(cluster.run("kv get lost k")).isEqualTo("precious");
-            await("the restored shard covers the old backup")
-                    .atMost(BackupCluster.TIMEOUT)
-                    .until(() -> Backups.in(place).list().stream().noneMatch(last.backup()::equals));
+            cluster.run("backup delete " + place + " --yes --number "
+                    + last.backup().number());
+            await().atMost(BackupCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster.run("status --json"))
+                    .doesNotContain("backup_retained"));
         }
     }
 

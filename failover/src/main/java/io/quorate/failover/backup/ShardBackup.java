@@ -272,8 +272,12 @@ final class ShardBackup {
         String filePath = path + folderOf(file);
         ArchiveStore objects = backup.below(filePath).content();
         LongConsumer progress = report.bytes("copied");
-        byte[] buffer = new byte[(int) Math.min(BackupFolder.OBJECT_BYTES, file.length() + 1)];
         for (long number = 0; ; number++) {
+            // A store may keep what it is given, so each object has a buffer of its own.
+            byte[] buffer = new byte
+                    [(int) Math.min(
+                            BackupFolder.OBJECT_BYTES,
+                            Math.max(0, file.length() - number * BackupFolder.OBJECT_BYTES) + 1)];
             int length = content.readNBytes(buffer, 0, buffer.length);
             if (length == 0) {
                 return savedAt(filePath, file, base.startedMillis());
@@ -281,7 +285,7 @@ final class ShardBackup {
             if (!objects.putIfAbsent(Long.toString(number), Bytes.wrap(buffer, 0, length))) {
                 throw new IOException("another command writes to " + objects);
             }
-            progress.accept(number * buffer.length + length);
+            progress.accept(number * BackupFolder.OBJECT_BYTES + length);
         }
     }
 }

@@ -17,26 +17,26 @@ class PlantedBackupBugsTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
-            PlaceSweep # needed.add(piece.path()) # needed.size() # anExpiredBackupLeavesOnlyWhatKeptOnesNeed
-            ExpiryPlan # other.info().isComplete() || # true || # incompleteBackupsNeverPushOutTheLastCompleteOne
-            PlaceSweep # number < unknownNeeds # false # deletingTheBackupThatARunBuildsOnHarmsNoOther
-            BackupPlace # PlaceOwner.take(root, cluster); # root.prefix(); # aSecondClusterIsRefusedFromTheFirstWriteOn
-            BackupScheduleAdmin # present.map(BackupSchedule::keep) # present.map(any -> 24) # onlyAnExplicitKeepDeletesBackups
-            PlaceSweep # anyMatch(note -> note.holdsAt(nowMillis)) # anyMatch(note -> false) # aBackupStaysWhileItIsRestoredWhereverTheHoldMeetsTheExpiry
-            BackupBase # !piece.isIn(listing) # false # aRuleThatDeletesOldObjectsIsReportedAndHealed
-            BackupBase # < MAX_AGE.toMillis() # < Long.MAX_VALUE # aRuleThatSparesTheStatedAgeHarmsNoBackup
-            ScheduleFindings # hanging.or(report::unusable) # hanging # anEmptiedPlaceIsReportedUntilTheOperatorConfirmsIt
-            ScheduleState # original.wanted() # Optional.empty() # aRestoredClusterReportsItsMissingScheduleUntilTheOperatorDecides
-            PlaceSweep # place.folder(number).delete(BackupPlace.MANIFEST); # place.folder(number).get("none"); # aLowerKeepFreesAPlaceThatIsFullAtAnyByte
-            PlaceSweep # MAX_FAILURES = 3 # MAX_FAILURES = 3000 # withoutTheRightToDeleteARunMakesNoMoreCallsThanAnEarlierOne
-            ScheduleState # seen.sequence() > ledger.commitsOf(marker.get()) # false # metadataThatGoesBackInTimeTakesTheLaterScheduleFromThePlace
-            ShardExtent # filter(old::contradicts) # filter(any -> false) # theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted
-            ReadBack # intact = false; # intact = true; # readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy
+            PlaceSweep # needed.add(piece.path()) # needed.size() # BackupExpiryTest # anExpiredBackupLeavesOnlyWhatKeptOnesNeed
+            ExpiryPlan # other.info().isComplete() || # true || # BackupExpiryTest # incompleteBackupsNeverPushOutTheLastCompleteOne
+            PlaceSweep # number < unknownNeeds # false # BackupExpiryTest # deletingTheBackupThatARunBuildsOnHarmsNoOther
+            BackupPlace # PlaceOwner.take(root, cluster); # root.prefix(); # BackupExpiryTest # aSecondClusterIsRefusedFromTheFirstWriteOn
+            BackupScheduleAdmin # present.map(BackupSchedule::keep) # present.map(any -> 24) # BackupExpiryTest # onlyAnExplicitKeepDeletesBackups
+            PlaceSweep # anyMatch(note -> note.holdsAt(nowMillis)) # anyMatch(note -> false) # BackupExpiryTest # aBackupStaysWhileItIsRestoredWhereverTheHoldMeetsTheExpiry
+            BackupBase # !piece.isIn(listing) # false # FailingPlaceTest # aRuleThatDeletesOldObjectsIsReportedAndHealed
+            BackupBase # < MAX_AGE.toMillis() # < Long.MAX_VALUE # FailingPlaceTest # aRuleThatSparesTheStatedAgeHarmsNoBackup
+            ScheduleFindings # hanging.or(report::unusable) # hanging # FailingPlaceTest # anEmptiedPlaceIsReportedUntilTheOperatorConfirmsIt
+            ScheduleState # original.wanted() # Optional.empty() # BackupExpiryTest # aRestoredClusterReportsItsMissingScheduleUntilTheOperatorDecides
+            PlaceSweep # place.folder(number).delete(BackupPlace.MANIFEST); # place.folder(number).get("none"); # FailingPlaceTest # aLowerKeepFreesAPlaceThatIsFullAtAnyByte
+            PlaceSweep # MAX_FAILURES = 3 # MAX_FAILURES = 3000 # FailingPlaceTest # withoutTheRightToDeleteARunMakesNoMoreCallsThanAnEarlierOne
+            ScheduleState # seen.sequence() > ledger.commitsOf(marker.get()) # false # BackupExpiryTest # metadataThatGoesBackInTimeTakesTheLaterScheduleFromThePlace
+            ShardExtent # filter(old::contradicts) # filter(any -> false) # BackupExpiryTest # theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted
+            ReadBack # intact = false; # intact = true; # FailingPlaceTest # readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy
             """)
-    void theBugIsCaught(String type, String before, String after, String method, @TempDir Path directory)
+    void theBugIsCaught(String type, String before, String after, String test, String method, @TempDir Path directory)
             throws IOException, InterruptedException {
         Patch bug = Patch.ofMain("failover", PACKAGE + type, before, after);
-        assertThat(new PatchedTestRun("failover", PACKAGE + "BackupExpiryTest").failureOf(method, bug, directory))
+        assertThat(new PatchedTestRun("failover", PACKAGE + test).failureOf(method, bug, directory))
                 .contains("Assertion");
     }
 
