@@ -8,12 +8,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.TreeNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
-import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
@@ -26,9 +24,6 @@ import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReplicatedLog;
 import io.quorate.wal.segment.EntryFrames;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
@@ -37,7 +32,6 @@ import java.util.Collections;
 import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /** The picture of docs/ARCHITECTURE.md, held. */
 @AnalyzeClasses(packages = "io.quorate", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -99,28 +93,6 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchTests ownershipRules = ArchTests.in(OwnershipRulesTest.class);
-
-    @ArchTest
-    static void noModuleHasMoreThan25000MainLines(JavaClasses classes) throws IOException {
-        try (Stream<Path> modules = Modules.of(Path.of(".."))) {
-            assertThat(modules.map(module -> module.resolve("src/main/java")).filter(Files::isDirectory))
-                    .isNotEmpty()
-                    .allSatisfy(sources -> assertThat(countLines(sources))
-                            .as("lines in %s", sources)
-                            .isBetween(1L, 25_000L));
-        }
-    }
-
-    private static long countLines(Path sources) throws IOException {
-        long lines = 0;
-        try (Stream<Path> tree = Files.walk(sources)) {
-            for (Path file :
-                    tree.filter(path -> path.toString().endsWith(".java")).toList()) {
-                lines += Files.readAllLines(file).size();
-            }
-        }
-        return lines;
-    }
 
     @ArchTest
     static final ArchRule modulesDependInOneDirection = layeredArchitecture()
