@@ -217,6 +217,7 @@ class OptionValuesTest {
             Map.entry("quorate node", List.of("--config", "pom.xml", "--check")),
             Map.entry("quorate shards skip", List.of("--lsn", "5", "--yes")),
             Map.entry("quorate nodes remove", List.of("--yes")),
+            Map.entry("quorate backup delete", List.of("--number", "1", "--yes")),
             Map.entry("quorate recover", List.of("--lost", "n2", "--yes")),
             Map.entry("quorate topology apply", List.of("--yes")),
             Map.entry("quorate raid get", List.of("--save", "target/saved")),
