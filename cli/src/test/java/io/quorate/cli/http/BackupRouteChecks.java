@@ -29,9 +29,9 @@ record BackupRouteChecks(ApiCaller api, ClusterAdmin admin, String backupPlace) 
         awaitDone(api.post("backups/restore", restore).expect(202));
         await().atMost(Duration.ofSeconds(30))
                 .untilAsserted(() -> api.get("shards/saved/keys/k").expect(200, "kept"));
-        api.delete("backups/1?place=" + place).expect(400, "NOT_CONFIRMED");
-        api.delete("backups/2?confirm=true&place=" + place).expect(404, "UNKNOWN_BACKUP");
-        api.delete("backups/1?confirm=true&place=" + place).expect(200);
+        api.delete("backups?number=1&place=" + place).expect(400, "NOT_CONFIRMED");
+        api.delete("backups?number=2&confirm=true&place=" + place).expect(404, "UNKNOWN_BACKUP");
+        api.delete("backups?number=1&confirm=true&place=" + place).expect(200);
         api.get("backups?place=" + place).expect(200, "\"backups\":[]");
     }
 

@@ -90,7 +90,7 @@ class HttpAccessTest {
             operator GET /api/v1/backups
             operator POST /api/v1/backups
             operator POST /api/v1/backups/restore
-            operator DELETE /api/v1/backups/{number}
+            operator DELETE /api/v1/backups
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query

@@ -24,6 +24,7 @@ import java.util.Optional;
 /** The routes of backups. A place is one that the nodes allow, and they use their own credentials and key. */
 final class BackupApi {
     static final String PLACE = "place";
+    static final String NUMBER = "number";
     static final String FORCE = "force";
 
     record ScheduleView(
@@ -135,7 +136,8 @@ final class BackupApi {
 
     static HttpReply delete(ClusterGateway cluster, HttpCall call) {
         String place = place(call.text(PLACE).orElse(null));
-        int number = Math.toIntExact(call.number("number", 1, Integer.MAX_VALUE).orElseThrow());
+        int number = Math.toIntExact(call.number(NUMBER, 1, Integer.MAX_VALUE)
+                .orElseThrow(() -> HttpProblem.invalid("'" + NUMBER + "' is missing")));
         ApiInput.requireConfirmed(ApiInput.isConfirmed(call), "backup " + number + " will be deleted permanently");
         boolean force = call.text(FORCE).filter("true"::equals).isPresent();
         return ApiJson.ok(Map.of("warnings", cluster.change(call, admin -> new ClusterPlaces(admin)

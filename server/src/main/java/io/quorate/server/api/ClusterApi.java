@@ -80,10 +80,11 @@ public final class ClusterApi implements NodeModule {
                 admin("DELETE", "backups/schedule", ScheduleOps.REMOVE, BackupApi::removeSchedule),
                 admin(
                         "DELETE",
-                        "backups/{number}",
+                        "backups",
                         PlaceOps.DELETE,
                         BackupApi::delete,
                         BackupApi.PLACE,
+                        BackupApi.NUMBER,
                         BackupApi.FORCE,
                         ApiInput.CONFIRM),
                 admin("GET", "shards/{shard}/rejoin", OperationOps.SUBMIT, OperationApi::previewRejoin),
