@@ -19,6 +19,7 @@ final class GeneratedAnswers implements AutoCloseable {
     private final List<String> changes = new CopyOnWriteArrayList<>();
     private final List<HttpExchange> unanswered = new CopyOnWriteArrayList<>();
     private volatile String topology;
+    private volatile String backups = "{}";
     private volatile String token;
     private volatile boolean hung;
 
@@ -75,6 +76,10 @@ final class GeneratedAnswers implements AutoCloseable {
         unanswered.forEach(HttpExchange::close);
     }
 
+    void showBackups(ObjectNode answer) {
+        backups = answer.toString();
+    }
+
     /** Leaves requests unanswered until the next {@link #show}. */
     void hang() {
         hung = true;
@@ -106,7 +111,8 @@ final class GeneratedAnswers implements AutoCloseable {
         } else if (hung) {
             unanswered.add(exchange);
         } else {
-            send(exchange, 200, "application/json", Bytes.utf8(topology));
+            boolean ofBackups = exchange.getRequestURI().getPath().endsWith("/backups/schedule");
+            send(exchange, 200, "application/json", Bytes.utf8(ofBackups ? backups : topology));
         }
     }
 

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -90,6 +92,41 @@ class PageStatesTest {
         browser.awaitText("#shards", "No shard matches");
         browser.click("#problems li:last-child button");
         browser.awaitText("#shards", "100 of 1,000");
+    }
+
+    @Test
+    void eachBackupShowsItsAgeAndItsLastVerification() {
+        ObjectNode answer = cluster.objectNode();
+        answer.putObject("schedule")
+                .put("place", "/<b>place")
+                .put("everyMillis", 3_600_000)
+                .put("keep", 2);
+        Instant now = Instant.now();
+        for (int number = 1; number <= 2; number++) {
+            add(answer, "backups")
+                    .put("number", number)
+                    .put("started", now.minus(Duration.ofHours(10 - number)).toString())
+                    .put("bytes", 380)
+                    .put("complete", number == 2)
+                    .putArray("lastCopyOf");
+        }
+        answer.withObject("/backups/0")
+                .put("damage", "objects are missing")
+                .withArray("/lastCopyOf")
+                .add("carts");
+        answer.withObject("/backups/1")
+                .put("verified", now.minus(Duration.ofHours(3)).toString());
+        answers.showBackups(answer);
+
+        open("healthy");
+
+        browser.awaitText(
+                "#backups",
+                "/<b>place",
+                "8 h old · verified 3 h ago",
+                "9 h old · not verified",
+                "objects are missing",
+                "writes to carts");
     }
 
     @Test
