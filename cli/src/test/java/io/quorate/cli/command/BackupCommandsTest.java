@@ -145,12 +145,16 @@ class BackupCommandsTest {
             fresh.run("nodes add " + fresh.address(2));
             String create = "backup create " + directory.resolve("again");
             List<Integer> meanwhile = new ArrayList<>();
+            List<String> statuses = new ArrayList<>();
             fresh.attempt("backup restore " + FIXTURE, line -> {
                 if (line.startsWith("writing striped file")) {
                     meanwhile.add(fresh.attempt(create, ignored -> {}).status());
+                    statuses.add(fresh.attempt("status", ignored -> {}).out());
                 }
             });
             assertThat(meanwhile).as("a backup during the restore").containsExactly(ExitCode.PARTLY.status());
+            assertThat(statuses).singleElement().asString().contains("possible_loss", "--number 1");
+            assertThat(fresh.run("losses list")).contains("no possible loss");
             fresh.run(create);
             fresh.run("raid get orders Notes/A.txt --save " + directory.resolve("saved"));
             assertThat(directory.resolve("saved")).hasContent("striped");

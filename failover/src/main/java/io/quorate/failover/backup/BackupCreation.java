@@ -114,7 +114,7 @@ final class BackupCreation implements BackupProcedure.Copying {
                 .forEach(
                         shard -> report.lacks(
                                 "shard " + shard.name()
-                                        + " may lack routes, settings or striped files, because its restore is unfinished; repeat 'quorate backup restore'"));
+                                        + " may lack routes, settings or striped files, because its restore is unfinished; repeat 'quorate backup restore' with the --number of its backup"));
         List<SavedShard> shards = inventory.shards().stream()
                 .map(shard -> saved.get(shard).withStandby(inventory.restoresAsStandby(shard)))
                 .toList();

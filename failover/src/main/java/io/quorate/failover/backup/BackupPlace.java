@@ -238,8 +238,9 @@ final class BackupPlace {
         owner.ifPresent(first -> PlaceOwner.require(root, first, cluster));
         if (owner.isEmpty() || !hasKey) {
             checkContinues(all, cluster);
+            // A scheduled run skips the probe, which would stay each time without the right to delete.
+            checkWritable();
         }
-        checkWritable();
         if (owner.isEmpty()) {
             PlaceOwner.take(root, cluster);
         }

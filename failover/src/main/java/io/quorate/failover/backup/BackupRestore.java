@@ -89,11 +89,14 @@ final class BackupRestore {
 
     private List<Step> stepsFor(List<SavedShard> chosen, Runnable giveUp) {
         UUID id = backup.manifest().id();
-        Map<ShardId, Mark> marks = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
+        List<Mark> allMarks =
+                calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks();
+        Map<ShardId, Mark> marks = allMarks.stream()
                 .filter(mark -> mark.backup().equals(id))
                 .collect(Collectors.toMap(Mark::shard, mark -> mark));
         Map<ShardId, ShardRecord> existing = calls.shards(calls.deadline()).stream()
                 .collect(Collectors.toMap(record -> record.descriptor().shard(), record -> record));
+        checkNoOtherRestore(chosen, allMarks, existing);
         RestoreTarget target = new RestoreTarget(calls.nodes(calls.deadline()));
         ClusterSettings settings = new ClusterSettings(admin, backup.manifest(), report);
         boolean withSettings = scope.shards().isEmpty() && !marks.containsKey(ShardId.METADATA);
@@ -138,6 +141,24 @@ final class BackupRestore {
             steps.add(this::warnOfOriginal);
         }
         return steps;
+    }
+
+    /** A repetition without a number takes the newest backup, which need not be the one that the restore began with. */
+    private void checkNoOtherRestore(List<SavedShard> chosen, List<Mark> marks, Map<ShardId, ShardRecord> existing) {
+        for (Mark mark : marks) {
+            boolean isUnfinished = mark.stage() != Stage.FINISHED
+                    && !mark.backup().equals(backup.manifest().id())
+                    && chosen.stream().anyMatch(shard -> shard.name().equals(mark.shard()))
+                    && Optional.ofNullable(existing.get(mark.shard()))
+                            .filter(record -> record.descriptor().chunkGroupId().equals(mark.group()))
+                            .isPresent();
+            if (isUnfinished) {
+                throw new AdminException(
+                        "EXISTS",
+                        "shard " + mark.shard() + " exists, and its restore from another backup than " + backup.number()
+                                + " is unfinished; repeat that with --number. 'quorate backup list' shows its backup as in use");
+            }
+        }
     }
 
     private void warnOfOriginal() {
@@ -248,7 +269,7 @@ final class BackupRestore {
                 .sorted(Comparator.comparing(
                         shard -> shard.saved().descriptor().consensus().isMultiMaster()))
                 .forEach(shard -> steps.add(() -> shard.load(scope.nodesMayRead())));
-        shards.forEach(shard -> steps.add(shard::open));
+        shards.forEach(shard -> steps.add(() -> shard.open(scope.files())));
         return steps;
     }
 }

@@ -5,11 +5,14 @@ import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -198,18 +201,58 @@ final class RestoredShard {
                 (lsn, bytes) -> progress.accept(bytes));
     }
 
-    void open() throws IOException {
+    void open(boolean withFiles) throws IOException {
         if (mark.stage() != Stage.PLANNED) {
             return;
         }
         report.progress("starting shard " + name);
         awaitMembers();
+        if (withFiles && !saved.files().isEmpty()) {
+            reportMissingFiles();
+        }
         if (saved.state().isEmpty()) {
             new ShardCreation(calls, line -> {}).create(request);
         } else if (request.standby() && !saved.standby()) {
             promote();
         }
         store(mark.at(Stage.OPEN));
+    }
+
+    /** The shard serves before it has its files, and the restore may never come back for them. */
+    private void reportMissingFiles() {
+        tellLosses(
+                LossOps.RECORD,
+                new PossibleLoss(
+                        idOfMissingFiles(),
+                        name,
+                        Optional.empty(),
+                        Optional.empty(),
+                        "its restore has not written all striped files yet; if that has stopped, run 'quorate backup restore "
+                                + backup.place() + " --number " + backup.number() + "' again",
+                        System.currentTimeMillis()));
+    }
+
+    private String idOfMissingFiles() {
+        String group = mark.group().toString();
+        return name + "-" + group.substring(group.length() - 12);
+    }
+
+    private <Q> void tellLosses(AdminOperation<Q, AdminOperation.Empty> operation, Q request) {
+        try {
+            calls.onMetadata(operation, request);
+        } catch (AdminException e) {
+            // Release 0.3 records no losses.
+            if (!e.error().equals("UNKNOWN_OPERATION")) {
+                throw e;
+            }
+        }
+    }
+
+    private void end() {
+        if (!saved.files().isEmpty()) {
+            tellLosses(LossOps.CLEAR, new LossOps.Id(idOfMissingFiles()));
+        }
+        store(mark.at(Stage.FINISHED));
     }
 
     private void awaitMembers() {
@@ -299,10 +342,11 @@ final class RestoredShard {
         List<SavedFile> files =
                 saved.files().subList(mark.files(), saved.files().size());
         if (files.isEmpty() || !withFiles) {
-            store(mark.at(Stage.FINISHED));
+            end();
             return;
         }
         if (mark.stage() == Stage.FINISHED) { // An earlier run has finished without the files.
+            reportMissingFiles();
             mark = mark.at(Stage.CONFIGURED);
             calls.onMetadata(BackupOps.MARK, mark);
         }
@@ -322,6 +366,6 @@ final class RestoredShard {
                 store(mark.withNextFile());
             }
         }
-        store(mark.at(Stage.FINISHED));
+        end();
     }
 }

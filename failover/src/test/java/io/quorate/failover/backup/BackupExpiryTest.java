@@ -144,6 +144,7 @@ class BackupExpiryTest extends ScheduleScenario {
             }
             run(2);
             if (held[0]) {
+                assertThat(memory.list("backup-1/")).as("held at call %d", call).contains("backup-1/manifest");
                 assertThat(ModelCluster.read(cluster.place().open(Optional.of(1))))
                         .as("held at call %d", call)
                         .isEqualTo(cluster.copied.get(backup.manifest().id()));

@@ -114,6 +114,16 @@ class FailingPlaceTest extends ScheduleScenario {
     }
 
     @Test
+    void aRunDoesNotBuildOnRowsThatAreGoneEvenIfTheirDigestsAreThere() throws IOException {
+        start(2, 2);
+        memory.objects.remove("backup-1/data/orders.1/rows/0");
+
+        run(1);
+
+        assertThat(goodBackups()).containsExactly(3);
+    }
+
+    @Test
     void aRuleThatSparesTheStatedAgeHarmsNoBackup() throws IOException {
         start(2, 0);
         Map<String, Long> written = new HashMap<>();

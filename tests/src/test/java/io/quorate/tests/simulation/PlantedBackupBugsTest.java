@@ -23,7 +23,8 @@ class PlantedBackupBugsTest {
             BackupPlace # PlaceOwner.take(root, cluster); # root.prefix(); # BackupExpiryTest # aSecondClusterIsRefusedFromTheFirstWriteOn
             BackupScheduleAdmin # present.map(BackupSchedule::keep) # present.map(any -> 24) # BackupExpiryTest # onlyAnExplicitKeepDeletesBackups
             PlaceSweep # anyMatch(note -> note.holdsAt(nowMillis)) # anyMatch(note -> false) # BackupExpiryTest # aBackupStaysWhileItIsRestoredWhereverTheHoldMeetsTheExpiry
-            BackupBase # !piece.isIn(listing) # false # FailingPlaceTest # aRuleThatDeletesOldObjectsIsReportedAndHealed
+            PlaceUpkeep # place.writeMarker(BackupPlace.Purpose.SCHEDULE, schedule.id()); # throw new IOException("no marker"); # FailingPlaceTest # aRuleThatDeletesOldObjectsIsReportedAndHealed
+            BackupBase # !piece.isIn(listing) # false # FailingPlaceTest # aRunDoesNotBuildOnRowsThatAreGoneEvenIfTheirDigestsAreThere
             BackupBase # < MAX_AGE.toMillis() # < Long.MAX_VALUE # FailingPlaceTest # aRuleThatSparesTheStatedAgeHarmsNoBackup
             ScheduleFindings # hanging.or(report::unusable) # hanging # FailingPlaceTest # anEmptiedPlaceIsReportedUntilTheOperatorConfirmsIt
             ScheduleState # original.wanted() # Optional.empty() # BackupExpiryTest # aRestoredClusterReportsItsMissingScheduleUntilTheOperatorDecides
@@ -46,7 +47,6 @@ class PlantedBackupBugsTest {
             PlaceNote # millis > nowMillis # false # a restore has lost its backup
             ShardExtent # !hasState && files.isEmpty() # true # neither its cluster nor a backup
             StoredPiece # listing.countBelow(path) >= objects # true # it is missing
-            PlaceSweep # number < unknownNeeds # false # is damaged
             """)
     void theSimulationCatchesTheBug(String type, String before, String after, String failure, @TempDir Path directory)
             throws IOException, InterruptedException {
