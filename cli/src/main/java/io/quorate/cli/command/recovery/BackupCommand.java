@@ -319,6 +319,7 @@ public final class BackupCommand extends CommandGroup {
 
         @Override
         public Integer call() {
+            cluster.tls(); // A wrong option is refused even if the cluster is not asked.
             List<Integer> distinct = numbers.stream().distinct().sorted().toList();
             Confirmation.of(output).require(confirmed, named(distinct) + " will be deleted permanently");
             if (byCluster) {
