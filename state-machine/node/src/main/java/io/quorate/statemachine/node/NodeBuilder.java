@@ -212,7 +212,7 @@ public final class NodeBuilder {
     }
 
     /**
-     * Lets this node write and read archives only at or below these places, whoever tells it to. By default it uses any place.
+     * Lets this node write and read archives only at or below these places, for every caller. By default it uses any place.
      *
      * @param places absolute directories, or {@code s3://bucket/prefix}; empty to allow no archive
      * @throws IllegalArgumentException if one of them has another form
