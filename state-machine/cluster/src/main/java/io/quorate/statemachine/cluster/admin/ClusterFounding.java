@@ -182,6 +182,18 @@ public final class ClusterFounding {
                     "metadata shard on " + peer.address(),
                     () -> calls.call(peer.address(), ShardOps.OPEN, ShardOps.Open.of(metadata, found)));
         }
+        if (found) {
+            beginElection(metadata);
+        }
+    }
+
+    /** Saves the wait for an election timeout. The node does nothing if there has been an election. */
+    private void beginElection(ShardDescriptor metadata) {
+        try {
+            calls.call(metadata.peers().get(0).address(), ShardOps.LEAD, metadata);
+        } catch (AdminException e) {
+            progress.accept("waiting for an election: " + e.getMessage());
+        }
     }
 
     private static Peer peerOf(NodeStatus node) {
