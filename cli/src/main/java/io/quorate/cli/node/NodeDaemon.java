@@ -14,6 +14,7 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.rocksdb.NativeLibrary;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreException;
@@ -49,10 +50,16 @@ public final class NodeDaemon implements AutoCloseable {
      * @throws IOException if a port is taken or what the directory holds cannot be opened; says which
      */
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications) throws IOException {
+        return start(config, applications, Periods.REAL);
+    }
+
+    /** As {@link #start(DaemonConfig, ApplicationCatalog)}, with other periods than users get. */
+    public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications, Periods periods)
+            throws IOException {
         DaemonThreads.unstarted("load-rocksdb", NodeDaemon::loadRocksDb).start();
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
-            return new NodeDaemon(config, startServer(config, jars.catalog()), jars);
+            return new NodeDaemon(config, startServer(config, jars.catalog(), periods), jars);
         } catch (IOException | RuntimeException e) {
             try (jars) {
                 throw e;
@@ -69,9 +76,11 @@ public final class NodeDaemon implements AutoCloseable {
         }
     }
 
-    private static QuorateServer startServer(DaemonConfig config, ApplicationCatalog applications) throws IOException {
-        QuorateServer server =
-                serverBuilder(config, nodeBuilder(config, applications)).start();
+    private static QuorateServer startServer(DaemonConfig config, ApplicationCatalog applications, Periods periods)
+            throws IOException {
+        NodeBuilder node = nodeBuilder(config, applications);
+        NodeModules.periods(node, periods);
+        QuorateServer server = serverBuilder(config, node).start();
         NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
         if (config.servesAnybody()) {
             log.warn(

@@ -6,6 +6,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -27,10 +28,7 @@ import org.slf4j.LoggerFactory;
 final class ScheduleLoop {
     private static final Logger log = LoggerFactory.getLogger(ScheduleLoop.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
-    /** A place that answers no call for this long is reported. */
-    private static final Duration HANG = Duration.ofSeconds(30);
 
-    private static final Duration MIN_BETWEEN_CHECKS = Duration.ofSeconds(15);
     private static final Duration MAX_BETWEEN_CHECKS = Duration.ofMinutes(10);
     /** The pause after a check is this many times as long as the check, so that a large place is listed less often. */
     private static final int CHECK_SPACING = 100;
@@ -55,6 +53,7 @@ final class ScheduleLoop {
     }
 
     private final ModuleContext node;
+    private final Periods periods;
     private final NodePlaces places;
     private final ScheduleCopies copies;
     private final Consumer<List<KeptBackup>> listener;
@@ -77,6 +76,7 @@ final class ScheduleLoop {
     ScheduleLoop(ModuleContext node, NodePlaces places, ScheduleCopies copies, Consumer<List<KeptBackup>> listener) {
         this.listener = listener;
         this.node = node;
+        this.periods = node.shards().periods();
         this.places = places;
         this.copies = copies;
     }
@@ -98,9 +98,9 @@ final class ScheduleLoop {
                     .toList();
         }
         Optional<String> hanging = running.or(() -> state.schedule().map(schedule -> cancelled.get(schedule.place())))
-                .filter(job -> job.duty().store().longestWait().compareTo(HANG) > 0)
+                .filter(job -> job.duty().store().longestWait().compareTo(periods.backupHang()) > 0)
                 .map(job -> "it hangs: a call of node " + node.self().node() + " has had no answer for over "
-                        + HANG.toSeconds() + " s");
+                        + periods.backupHang().toSeconds() + " s");
         return ScheduleFindings.of(state, hanging, nowMillis);
     }
 
@@ -211,7 +211,7 @@ final class ScheduleLoop {
                 outcome,
                 nowNanos,
                 state.schedule().orElseThrow().isDue(System.currentTimeMillis()));
-        checkDueNanos = nowNanos + MIN_BETWEEN_CHECKS.toNanos();
+        checkDueNanos = nowNanos + periods.backupCheck().toNanos();
         outcome.thenAccept(done -> checkDueNanos = nextCheckNanos(job, done));
         thread.start();
         running = Optional.of(job);
@@ -220,7 +220,7 @@ final class ScheduleLoop {
         }
     }
 
-    private static long nextCheckNanos(Job job, ScheduleWorker.Outcome outcome) {
+    private long nextCheckNanos(Job job, ScheduleWorker.Outcome outcome) {
         long nowNanos = System.nanoTime();
         if (outcome.upkeep().filter(PlaceUpkeep.Outcome::isBehind).isPresent()) {
             return job.startedNanos() + READ_BURST.toNanos();
@@ -229,7 +229,8 @@ final class ScheduleLoop {
                 .filter(found -> found.report().damaged().isEmpty())
                 .isPresent();
         long spacedNanos = job.backsUp() || !isClean ? 0 : CHECK_SPACING * (nowNanos - job.startedNanos());
-        return nowNanos + Math.max(MIN_BETWEEN_CHECKS.toNanos(), Math.min(MAX_BETWEEN_CHECKS.toNanos(), spacedNanos));
+        return nowNanos
+                + Math.max(periods.backupCheck().toNanos(), Math.min(MAX_BETWEEN_CHECKS.toNanos(), spacedNanos));
     }
 
     private ScheduleWorker.Outcome crashed() {

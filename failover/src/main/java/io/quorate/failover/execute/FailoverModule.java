@@ -105,7 +105,12 @@ public final class FailoverModule implements NodeModule {
         Rebalancer rebalancer = new Rebalancer(node, store, loop);
         node.serve(SPACE, request -> rebalancer.ownSpace());
         node.serve(REBALANCE, rebalancer::answer);
-        PeriodicWork.start(timer, "rebalancing", rebalancer::tick, Rebalancer.PERIOD_SECONDS, TimeUnit.SECONDS);
+        PeriodicWork.start(
+                timer,
+                "rebalancing",
+                rebalancer::tick,
+                node.shards().periods().rebalance().toMillis(),
+                TimeUnit.MILLISECONDS);
         PeriodicWork.start(timer, "planning failover", loop::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
         ticked.forEach((name, work) -> PeriodicWork.start(timer, name, work, TICK_MILLIS, TimeUnit.MILLISECONDS));
     }

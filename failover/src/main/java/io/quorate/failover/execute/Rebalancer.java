@@ -34,9 +34,6 @@ import org.slf4j.LoggerFactory;
 /** Gives the planner its orders to rebalance, with the sizes that the nodes report. It asks only while one is wanted. Thread-safe. */
 final class Rebalancer {
 
-    /** Continual rebalancing begins at most one move in this time. */
-    static final long PERIOD_SECONDS = 15;
-
     private static final Logger log = LoggerFactory.getLogger(Rebalancer.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration MAX_AGE = Duration.ofSeconds(5);

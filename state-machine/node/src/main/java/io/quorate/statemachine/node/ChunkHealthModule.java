@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 
 /** Keeps the surveys of striped objects current, and adds their findings to the node's status. */
 final class ChunkHealthModule implements NodeModule {
-    private static final long POLL_MILLIS = 5000;
 
     private final ChunkSurveys surveys;
     private Optional<Future<?>> polling = Optional.empty();
@@ -33,7 +32,7 @@ final class ChunkHealthModule implements NodeModule {
                 host.executors().workers(),
                 "the survey of striped objects",
                 () -> surveys.poll(host.served().active(), () -> incarnations(node)),
-                POLL_MILLIS));
+                host.periods().stripeCheck().toMillis()));
     }
 
     /** A node that was wiped or replaced has a new incarnation, which makes the earlier surveys worthless. */

@@ -11,6 +11,7 @@ import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.Consensus;
@@ -59,6 +60,7 @@ public final class NodeBuilder {
     private final List<BootstrapPlan.InitialShard> initialShards = new ArrayList<>();
     private Optional<ServerInterceptor> interceptor = Optional.empty();
     private ExpectedModules expectedModules = ExpectedModules.NONE;
+    private Periods periods = Periods.REAL;
 
     NodeBuilder(NodeId node, String address, Path dataDirectory) {
         NodeAddress.checkAdvertised(address);
@@ -148,12 +150,16 @@ public final class NodeBuilder {
         this.expectedModules = modules;
     }
 
+    void periods(Periods chosen) {
+        this.periods = chosen;
+    }
+
     private NodeExtras extras() {
         if (initialPeers.isEmpty() && initialShards.isEmpty()) {
-            return new NodeExtras(Optional.empty(), interceptor, expectedModules);
+            return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods);
         }
         return new NodeExtras(
-                Optional.of(new BootstrapPlan(initialPeers, initialShards)), interceptor, expectedModules);
+                Optional.of(new BootstrapPlan(initialPeers, initialShards)), interceptor, expectedModules, periods);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#lan}. It has no effect with {@link #stores}. */

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.node.ops.ExpectedModules;
+import io.quorate.statemachine.shard.period.Periods;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
@@ -10,6 +11,11 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  *
  * @param interceptor sees every call that arrives at the node's port
  */
-record NodeExtras(Optional<BootstrapPlan> bootstrap, Optional<ServerInterceptor> interceptor, ExpectedModules modules) {
-    static final NodeExtras NONE = new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE);
+record NodeExtras(
+        Optional<BootstrapPlan> bootstrap,
+        Optional<ServerInterceptor> interceptor,
+        ExpectedModules modules,
+        Periods periods) {
+    static final NodeExtras NONE =
+            new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL);
 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
@@ -83,6 +84,11 @@ public final class NodeModules {
         ExpectedModules modules = new ExpectedModules();
         node.expect(modules);
         return modules::release;
+    }
+
+    /** Sets the periods of the nodes that a builder starts. */
+    public static void periods(NodeBuilder node, Periods periods) {
+        node.periods(periods);
     }
 
     /** Puts an interceptor before all services of the nodes that a builder starts. */

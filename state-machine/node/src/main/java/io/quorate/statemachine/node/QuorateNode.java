@@ -48,6 +48,7 @@ import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
+import io.quorate.statemachine.raft.RatisHosts;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.raft.TlsManagers;
 import io.quorate.statemachine.raft.compat.RatisCompatibility;
@@ -62,7 +63,9 @@ import io.quorate.statemachine.service.QuorateServices;
 import io.quorate.statemachine.service.ServedNode;
 import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
+import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.stripe.ChunkSurveys;
@@ -248,7 +251,7 @@ public final class QuorateNode implements AutoCloseable {
      * @throws IOException if a shard's directory is foreign or newer, or the port is taken; says which
      */
     public QuorateNode(NodeConfig config) throws IOException {
-        this(config, opening(config));
+        this(config, opening(config, Periods.REAL));
     }
 
     QuorateNode(NodeConfig config, HostOpening opening) throws IOException {
@@ -274,8 +277,8 @@ public final class QuorateNode implements AutoCloseable {
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
         ChunkHosts chunkHosts = new ChunkHosts(config.address(), connector, this::addressOf);
         this.chunkNodes = new GrpcChunkNodes(() -> identity().cluster().orElseThrow(), chunkHosts, config.tls());
-        this.losses =
-                new LossReports(directory.path(), connector, () -> identity().cluster(), this::contacts);
+        this.losses = new LossReports(
+                directory.path(), connector, () -> identity().cluster(), this::contacts, extras.periods());
         this.keeper = new StripeKeeper(
                 chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record, duties);
         this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), duties);
@@ -288,7 +291,7 @@ public final class QuorateNode implements AutoCloseable {
         operations.expect(extras.modules());
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
-        this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), connector);
+        this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), connector, extras.periods());
         new ProtectionLapses(new Self()).addTo(operations);
         this.claims = new NodeClaims(config.node(), extras.bootstrap(), connector, duties);
         this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
@@ -381,11 +384,12 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Starts a node that closes {@code owned} after everything else. */
     static QuorateNode start(NodeConfig config, NodeExtras extras, Closeable owned) throws IOException {
-        return new QuorateNode(config, opening(config), extras, owned);
+        return new QuorateNode(config, opening(config, extras.periods()), extras, owned);
     }
 
-    private static HostOpening opening(NodeConfig config) {
-        return (hosting, services) -> new RatisShardHost(hosting, services, config.address(), config.seeds());
+    private static HostOpening opening(NodeConfig config, Periods periods) {
+        return (hosting, services) -> RatisHosts.open(
+                hosting, services, new AddressExchange.Settings(config.address(), config.seeds()), periods);
     }
 
     private synchronized void open() throws IOException {
@@ -414,12 +418,12 @@ public final class QuorateNode implements AutoCloseable {
                 .ifPresent(files -> repeat(
                         "the check of its certificates",
                         new CertificateWatch(config.node(), files),
-                        CertificateWatch.PERIOD_SECONDS * 1000L));
+                        extras.periods().certificateCheck().toMillis()));
         repeat("the check of claims on nodes", this::checkClaims, RECONCILE_MILLIS);
         repeat("the audit log's summary", access::flushAudit, 1000);
         repeat("the report of set-aside replicas", this::reportSalvage, RECONCILE_MILLIS);
         repeat("the report of possible losses", losses::poll, RECONCILE_MILLIS);
-        keeper.start();
+        keeper.start(extras.periods());
         bootstrap.ifPresent(ClusterBootstrap::start);
     }
 

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class StripeKeeper {
     private static final Logger log = LoggerFactory.getLogger(StripeKeeper.class);
-    private static final long LOOK_SECONDS = 5;
     /** A node that has not answered for so long is taken for lost; before, it may come back with all it had. */
     private static final Duration GONE = Duration.ofMinutes(10);
 
@@ -135,11 +135,12 @@ public final class StripeKeeper {
     }
 
     /** Calls {@link #keep} and {@link #check} until the owner of its threads stops. Nobody else may call them then. */
-    public void start() {
+    public void start(Periods periods) {
+        long millis = periods.stripeCheck().toMillis();
         ScheduledExecutorService worker = threads.timer("stripes", Stop.INTERRUPT);
         ScheduledExecutorService scrubber = threads.timer("scrub", Stop.INTERRUPT);
-        PeriodicWork.start(worker, "the look after striped objects", this::keep, LOOK_SECONDS, TimeUnit.SECONDS);
-        PeriodicWork.start(scrubber, "the check of striped objects", this::check, LOOK_SECONDS, TimeUnit.SECONDS);
+        PeriodicWork.start(worker, "the look after striped objects", this::keep, millis, TimeUnit.MILLISECONDS);
+        PeriodicWork.start(scrubber, "the check of striped objects", this::check, millis, TimeUnit.MILLISECONDS);
     }
 
     /** Has a shard surveyed and rebuilt at the next check, instead of up to a minute later. */

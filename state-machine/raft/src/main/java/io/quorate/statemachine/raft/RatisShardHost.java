@@ -10,6 +10,7 @@ import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.lifecycle.HostSettings;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -43,7 +44,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      */
     public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
             throws IOException {
-        this(config, services, Optional.empty());
+        this(config, services, Optional.empty(), Periods.REAL);
     }
 
     /**
@@ -59,17 +60,20 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
             String advertised,
             List<String> seeds)
             throws IOException {
-        this(config, services, Optional.of(new AddressExchange.Settings(advertised, seeds)));
+        this(config, services, Optional.of(new AddressExchange.Settings(advertised, seeds)), Periods.REAL);
     }
 
-    private RatisShardHost(
+    RatisShardHost(
             HostConfig config,
             Function<RatisShardHost, GrpcServices.Customizer> services,
-            Optional<AddressExchange.Settings> exchange)
+            Optional<AddressExchange.Settings> exchange,
+            Periods periods)
             throws IOException {
         this.frames = GrpcWiring.frames(config.raft().frames(), config.tls());
         this.host = new ShardHost(
-                settings(config, exchange, frames), new RatisProvider(config, () -> services.apply(this), frames));
+                settings(config, exchange, frames),
+                new RatisProvider(config, () -> services.apply(this), frames),
+                periods);
         this.preloads = new Preloads(host.preloads());
         try {
             host.start();

@@ -46,9 +46,6 @@ import java.util.stream.Stream;
 public final class RecoveryOperations implements NodeModule {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    /** Longer than the longest pause between two attempts to exchange addresses with a node that is down. */
-    private static final Duration SETTLING = Duration.ofSeconds(10);
-
     @FunctionalInterface
     private interface Handler<Q, R> {
         R run(Q request) throws IOException;
@@ -72,7 +69,8 @@ public final class RecoveryOperations implements NodeModule {
         replicas = new ReplicaRecovery(node.shards());
         boolean restarted = node.shards().addresses().peers().size() > 1
                 || !node.shards().all().isEmpty();
-        settledAtNanos = System.nanoTime() + (restarted ? SETTLING.toNanos() : 0);
+        settledAtNanos = System.nanoTime()
+                + (restarted ? node.shards().periods().recoverySettling().toNanos() : 0);
         serve(RecoveryProtocol.INVENTORY, this::inventory);
         serve(RecoveryProtocol.READ, request -> new RecoveryProtocol.Readable(replicas.describe(request.shard())));
         serve(

@@ -11,7 +11,6 @@ import org.slf4j.LoggerFactory;
 
 /** Logs that a node's certificates expire: when the warning changes, and then every hour. Owned by the node's background thread. */
 public final class CertificateWatch implements Runnable {
-    public static final long PERIOD_SECONDS = 5;
 
     private static final Logger log = LoggerFactory.getLogger(CertificateWatch.class);
     private static final Duration REPETITION = Duration.ofHours(1);

@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
 public final class EndedArchives {
     private static final Logger log = LoggerFactory.getLogger(EndedArchives.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final String address;
     private final AdminConnector connector;
@@ -68,7 +67,7 @@ public final class EndedArchives {
                     address,
                     unsent.keySet(),
                     e.getMessage());
-            dueNanos = System.nanoTime() + RETRY.toNanos();
+            dueNanos = System.nanoTime() + host.periods().reportRetry().toNanos();
         }
     }
 

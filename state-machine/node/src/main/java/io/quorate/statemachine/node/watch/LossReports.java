@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
@@ -36,10 +37,10 @@ public final class LossReports implements LossRecorder {
     private static final Logger log = LoggerFactory.getLogger(LossReports.class);
     private static final int VERSION = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final Path file;
     private final AdminConnector connector;
+    private final Periods periods;
     private final Supplier<Optional<ClusterId>> cluster;
     private final Supplier<Collection<String>> addresses;
 
@@ -62,6 +63,16 @@ public final class LossReports implements LossRecorder {
             AdminConnector connector,
             Supplier<Optional<ClusterId>> cluster,
             Supplier<Collection<String>> addresses) {
+        this(dataDirectory, connector, cluster, addresses, Periods.REAL);
+    }
+
+    public LossReports(
+            Path dataDirectory,
+            AdminConnector connector,
+            Supplier<Optional<ClusterId>> cluster,
+            Supplier<Collection<String>> addresses,
+            Periods periods) {
+        this.periods = periods;
         this.file = dataDirectory.resolve("LOSSES");
         this.connector = connector;
         this.cluster = cluster;
@@ -137,7 +148,7 @@ public final class LossReports implements LossRecorder {
                 withdrawn.clear(); // A leader of release 0.3 has stored none of them.
             }
             log.info("cannot update the possible losses in the metadata yet: {}", e.getMessage());
-            dueNanos = System.nanoTime() + RETRY.toNanos();
+            dueNanos = System.nanoTime() + periods.reportRetry().toNanos();
         }
     }
 

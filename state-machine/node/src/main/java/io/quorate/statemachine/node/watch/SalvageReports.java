@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ClusterId;
@@ -22,19 +23,25 @@ import org.slf4j.LoggerFactory;
 public final class SalvageReports {
     private static final Logger log = LoggerFactory.getLogger(SalvageReports.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration RETRY = Duration.ofSeconds(10);
     private static final Duration REPEAT = Duration.ofMinutes(5);
 
     private final SetAsideDirectory directory;
     private final String address;
     private final List<String> seeds;
     private final AdminConnector connector;
+    private final Periods periods;
     private final Set<String> contacts = new TreeSet<>();
     private Set<String> tried = Set.of();
     private final Set<String> reported = new HashSet<>();
     private long dueNanos;
 
-    public SalvageReports(SetAsideDirectory directory, String address, List<String> seeds, AdminConnector connector) {
+    public SalvageReports(
+            SetAsideDirectory directory,
+            String address,
+            List<String> seeds,
+            AdminConnector connector,
+            Periods periods) {
+        this.periods = periods;
         this.directory = directory;
         this.address = address;
         this.seeds = List.copyOf(seeds);
@@ -67,7 +74,7 @@ public final class SalvageReports {
             dueNanos = System.nanoTime() + REPEAT.toNanos();
         } catch (AdminException e) {
             log.info("[{}] cannot report its set-aside replicas to the cluster yet: {}", address, e.getMessage());
-            dueNanos = System.nanoTime() + RETRY.toNanos();
+            dueNanos = System.nanoTime() + periods.reportRetry().toNanos();
         }
     }
 

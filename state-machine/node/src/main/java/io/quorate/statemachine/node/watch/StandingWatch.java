@@ -33,10 +33,6 @@ import org.slf4j.LoggerFactory;
 public final class StandingWatch {
     private static final Logger log = LoggerFactory.getLogger(StandingWatch.class);
 
-    /** Elections take less, as a rule. */
-    private static final Duration ALONE = Duration.ofSeconds(5);
-
-    private static final Duration PAUSE = Duration.ofSeconds(30);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     private final PeerId self;
@@ -80,14 +76,16 @@ public final class StandingWatch {
             return Optional.empty();
         }
         long now = nanoTime.getAsLong();
-        long next = nextQuestion.orElse(now + ALONE.toNanos());
+        long next = nextQuestion.orElse(
+                now + host.periods().firstMembershipQuestion().toNanos());
         nextQuestion = Optional.of(next);
         if (next - now > 0) {
             return Optional.empty();
         }
         List<String> neighbours = neighbours(host.all());
         Optional<String> dismissal = neighbours.isEmpty() ? Optional.empty() : ask(cluster, neighbours, lost);
-        nextQuestion = Optional.of(nanoTime.getAsLong() + PAUSE.toNanos());
+        nextQuestion = Optional.of(
+                nanoTime.getAsLong() + host.periods().nextMembershipQuestion().toNanos());
         return dismissal;
     }
 

@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.address;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
@@ -83,7 +84,7 @@ public final class AddressExchange implements AutoCloseable {
             return false;
         }
 
-        /** Runs every second on the exchange's thread, with the last addresses of the removed nodes. */
+        /** Runs at each tick on the exchange's thread, with the last addresses of the removed nodes. */
         default void tick(List<String> former) {}
 
         /** Runs in each round on the exchange's thread, with the addresses of all other known nodes. */
@@ -180,6 +181,10 @@ public final class AddressExchange implements AutoCloseable {
 
     /** Begins to call the other nodes, once this one listens. */
     public void start() {
+        start(Periods.REAL);
+    }
+
+    public void start(Periods periods) {
         started = true;
         execute(this::exchange);
         PeriodicWork.start(
@@ -190,8 +195,8 @@ public final class AddressExchange implements AutoCloseable {
                     owner.tick(formerContacts());
                     exchange();
                 },
-                1,
-                TimeUnit.SECONDS);
+                periods.addressTick().toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     /** Takes the metadata's nodes, which may share no shard with this one, and the removed peers, which need not be called again. */

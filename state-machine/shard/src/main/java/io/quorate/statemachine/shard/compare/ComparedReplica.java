@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.compare;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.MultiMasterGroup;
@@ -26,7 +27,7 @@ final class ComparedReplica {
     final UUID group;
     final ReplicaHealth health;
     final StatePins pins;
-    final ComparisonSchedule schedule = new ComparisonSchedule(System.nanoTime());
+    final ComparisonSchedule schedule;
 
     /** Present for a shard without a leader. */
     final Optional<MultiMasterGroup> multiMaster;
@@ -46,7 +47,9 @@ final class ComparedReplica {
             ReplicaHealth health,
             StatePins pins,
             Optional<MultiMasterGroup> multiMaster,
-            ReplicaComparisons.Host host) {
+            ReplicaComparisons.Host host,
+            Periods periods) {
+        this.schedule = new ComparisonSchedule(periods, System.nanoTime());
         this.shard = shard;
         this.group = shard.descriptor().groupId();
         this.health = health;

@@ -1,27 +1,28 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.statemachine.shard.period.Periods;
 import java.time.Duration;
 import java.util.OptionalLong;
 
 /** Decides when a shard's states are compared in the background. Pure; used by one thread at a time. */
 final class ComparisonSchedule {
-    private static final Duration SOON = Duration.ofMinutes(1);
-    private static final Duration CHANGED = Duration.ofMinutes(10);
-    private static final Duration UNCHANGED = Duration.ofDays(1);
 
+    private final Periods periods;
     private long lastNanos;
     private boolean urgent = true;
 
     /** The applied index before the last comparison, if that found all replicas equal. */
     private OptionalLong equalAt = OptionalLong.empty();
 
-    ComparisonSchedule(long nowNanos) {
+    ComparisonSchedule(Periods periods, long nowNanos) {
+        this.periods = periods;
         lastNanos = nowNanos;
     }
 
     boolean isDue(long nowNanos, long appliedIndex, boolean disputed) {
-        Duration pause = equalAt.equals(OptionalLong.of(appliedIndex)) ? UNCHANGED : CHANGED;
-        return nowNanos - lastNanos >= (urgent || disputed ? SOON : pause).toNanos();
+        Duration pause =
+                equalAt.equals(OptionalLong.of(appliedIndex)) ? periods.idleComparison() : periods.comparison();
+        return nowNanos - lastNanos >= (urgent || disputed ? periods.urgentComparison() : pause).toNanos();
     }
 
     void finished(long nowNanos, long appliedIndex, boolean equal) {

@@ -10,6 +10,7 @@ import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.Peer;
@@ -87,6 +88,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public record Verifying(Supplier<String> progress, CompletableFuture<ShardVerification> result) {}
 
     private final Host host;
+    private final Periods periods;
     private final CompareCalls calls;
     private final ThreadOwner threads;
     private final CountDownLatch closed = new CountDownLatch(1);
@@ -106,6 +108,11 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     }
 
     public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner) {
+        this(host, transport, owner, Periods.REAL);
+    }
+
+    public ReplicaComparisons(Host host, PeerTransport transport, ThreadOwner owner, Periods periods) {
+        this.periods = periods;
         this.host = host;
         this.threads = owner.child();
         this.calls = new CompareCalls(host.self(), transport);
@@ -202,7 +209,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public synchronized void attach(HostedShard shard, ReplicaDriver driver, ConsensusGroup group) {
         if (!driver.state().isWitness()) {
             ComparedReplica replica =
-                    new ComparedReplica(shard, driver.health(), driver.state().pins(), Optional.empty(), host);
+                    new ComparedReplica(shard, driver.health(), driver.state().pins(), Optional.empty(), host, periods);
             ComparedLog compared = new ComparedLog(host.self(), replica, group, mark(replica.group), logs);
             driver.state().listen(compared);
             replicas.put(replica.group, replica);
@@ -214,7 +221,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public synchronized void attach(MultiMasterReplica shard, StatePins pins) {
         replicas.put(
                 shard.descriptor().groupId(),
-                new ComparedReplica(shard, shard.health(), pins, Optional.of(shard.group()), host));
+                new ComparedReplica(shard, shard.health(), pins, Optional.of(shard.group()), host, periods));
     }
 
     /** Called about once a second. Does not block. */

@@ -18,6 +18,7 @@ import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.own.OwnStores;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.shard.salvage.Warrant;
@@ -37,13 +38,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -57,6 +55,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final HostDirectory directory;
     private final HostResources resources;
     private final Engines engines;
+    private final Periods periods;
     private final NodeExecutors executors;
     private final AddressBook addresses = new AddressBook();
     private final HostConnections connections;
@@ -73,13 +72,18 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final DamagedReplicas damaged;
     private volatile Consumer<MultiMasterReplica> handOverListener = replica -> {};
     private final ReplicaComparisons comparisons;
-    private final Map<ShardId, List<ReplicaFeed.Sink>> listeners = new ConcurrentHashMap<>();
+    private final HostListeners listeners = new HostListeners();
     private volatile Optional<PortEngine> port = Optional.empty();
     private volatile boolean stopping;
 
     /** Creates a host that serves nothing until {@link #start}. The caller closes it, also if the start fails. */
     public ShardHost(HostSettings settings, PortEngine.Provider raft) throws IOException {
+        this(settings, raft, Periods.REAL);
+    }
+
+    public ShardHost(HostSettings settings, PortEngine.Provider raft, Periods periods) throws IOException {
         this.settings = settings;
+        this.periods = periods;
         Path root = HostDirectory.locate(settings.dataDirectory());
         this.directory = new HostDirectory(root, settings.cluster());
         this.engines = new Engines(Engines.discover(raft), directory, this::contextOf);
@@ -113,12 +117,14 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                         this::setAside,
                         new SetAsideDirectory(settings.dataDirectory())),
                 transportOf(ReplicaComparisons.PROTOCOL),
-                executors.threads());
+                executors.threads(),
+                periods);
         this.preloads = new PreloadTable(settings, directory, disk);
         RecoveryFile recovery = new RecoveryFile(directory.recovery());
         LastCopies copies =
                 new LastCopies(settings, directory, () -> soleProcess().contacts());
-        this.lives = new ShardLives(settings, directory, engines, this::checkNotRefused, preloads, copies, this::serve);
+        this.lives = new ShardLives(
+                settings, directory, engines, () -> soleProcess().checkNotRefused(), preloads, copies, this::serve);
         this.space = new HostSpace(settings.self(), directory, disk, lives.served());
         this.authority = new NodeAuthority(resources, lives, recovery, this::addressExchange, this::handedOver);
         this.checks = new ReplicaChecks(resources, lives);
@@ -150,7 +156,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         lives.recover(executors.threads());
         checks.start();
         new HostTicks(resources, lives, alone, authority.exchange(), space, idleTimes, this::check).start(ticker);
-        alone.start(executors.scheduler());
+        alone.start(executors.scheduler(), periods);
         log.info("[{}] serves {} shards at {}", settings.self(), all().size(), settings.address());
     }
 
@@ -161,6 +167,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private void check() {
         comparisons.tick();
         damaged.tick();
+    }
+
+    public Periods periods() {
+        return periods;
     }
 
     public ServedReplicas served() {
@@ -174,7 +184,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */
     public List<ReplicaFeed.Sink> listenersOf(ShardId shard) {
         served().wake(shard);
-        return listeners.computeIfAbsent(shard, absent -> new CopyOnWriteArrayList<>());
+        return listeners.of(shard);
     }
 
     /** Sets what is told when a removed gossip replica has passed all its writes on. It must not block. */
@@ -198,10 +208,6 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return comparisons;
     }
 
-    private void checkNotRefused() throws IOException {
-        alone.checkNotRefused();
-    }
-
     private ServedReplicas.Served serve(ShardFile file, Function<ReplicaDriver, ConsensusGroup> group) {
         UUID id = file.descriptor().groupId();
         ServedReplicas.Served served = assembly()
@@ -218,12 +224,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         CheckpointedStore store = assembly().multiMasterStore(shard);
         MultiMasterReplica replica = new MultiMasterReplica(
                 shard, group, store, nodeContext(), assembly().multiMasterSchedule());
-        if (!listenersOf(shard.shard()).isEmpty()) {
-            log.error(
-                    "[{}/{}] listeners hear nothing of a gossip shard; they need Raft or Paxos",
-                    settings.self(),
-                    shard.shard());
-        }
+        HostListeners.warnOfGossip(settings.self(), shard.shard(), listenersOf(shard.shard()));
         comparisons.attach(replica, store.pins());
         lives.served().attach(replica);
         return store;

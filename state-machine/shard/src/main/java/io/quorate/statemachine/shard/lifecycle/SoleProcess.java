@@ -8,6 +8,7 @@ import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.shard.peer.IdentityWatch;
 import io.quorate.statemachine.shard.peer.PeerMessage;
+import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -160,10 +161,10 @@ final class SoleProcess implements AddressExchange.Owner {
     }
 
     /** Greets the members of all shards here every few seconds from now on. */
-    void start(ScheduledExecutorService scheduler) {
+    void start(ScheduledExecutorService scheduler, Periods periods) {
         String greeting = "[" + config.self() + "] the greeting of the members of its shards";
         PeriodicWork.onSharedInstants(scheduler, greeting, this::greet, () -> TimeUnit.SECONDS.toMillis(GREET_SECONDS));
-        exchange.ifPresent(AddressExchange::start);
+        exchange.ifPresent(addresses -> addresses.start(periods));
     }
 
     private Optional<String> lostByFacts() {

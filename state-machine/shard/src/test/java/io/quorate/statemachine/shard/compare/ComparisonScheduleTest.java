@@ -1,0 +1,32 @@
+package io.quorate.statemachine.shard.compare;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.shard.period.Periods;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
+class ComparisonScheduleTest {
+    private static final long MINUTE = Duration.ofMinutes(1).toNanos();
+
+    private final ComparisonSchedule schedule = new ComparisonSchedule(Periods.REAL, 0);
+
+    private void assertDueAfter(long minutes, long appliedIndex, boolean disputed) {
+        assertThat(schedule.isDue(minutes * MINUTE - 1, appliedIndex, disputed)).isFalse();
+        assertThat(schedule.isDue(minutes * MINUTE, appliedIndex, disputed)).isTrue();
+    }
+
+    @Test
+    void aReplicaIsComparedAMinuteAfterItOpens() {
+        assertDueAfter(1, 7, false);
+    }
+
+    @Test
+    void anEqualShardWaitsADayUnlessItChangesOrIsDisputed() {
+        schedule.finished(0, 7, true);
+
+        assertDueAfter(24 * 60, 7, false);
+        assertDueAfter(10, 8, false);
+        assertDueAfter(1, 7, true);
+    }
+}
