@@ -106,11 +106,14 @@ final class ChaosRun {
                         APPEND_PAUSE_MICROS,
                         APPENDS_OUTSTANDING,
                         PADDING);
-                registers.start(KV_CLIENTS, random.split());
-                appends.start();
-                breakAndMend(cluster, network, clocks, time);
-                registers.stop();
-                appends.stop();
+                try (registers;
+                        appends) {
+                    registers.start(KV_CLIENTS, random.split());
+                    appends.start();
+                    breakAndMend(cluster, network, clocks, time);
+                    registers.stop();
+                    appends.stop();
+                }
                 watch.stop();
                 explain(ChaosCluster.KV, registers.silence());
                 explain(ChaosCluster.LOG, appends.silence());

@@ -30,8 +30,9 @@ class ClockTest {
     void aLiveWriterSeesNothingOfClocksThatJumpUnderItsLeaders() throws Exception {
         WallClocks clocks = WallClocks.in(work);
         try (ChaosCluster cluster = ChaosCluster.start(work.resolve("nodes"), clocks::withClock);
-                QuorateClient client = cluster.client(PATIENCE)) {
-            LogClient load = new LogClient(client.shard(ChaosCluster.LOG), "entry", PATIENCE, 1_000, OUTSTANDING, 100);
+                QuorateClient client = cluster.client(PATIENCE);
+                LogClient load =
+                        new LogClient(client.shard(ChaosCluster.LOG), "entry", PATIENCE, 1_000, OUTSTANDING, 100)) {
             load.start();
             awaitMore(load);
             for (Duration jump : JUMPS) {

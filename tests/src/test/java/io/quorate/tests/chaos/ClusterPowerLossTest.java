@@ -61,6 +61,8 @@ class ClusterPowerLossTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"xfs", "ext4"})
+    @Tag("faults")
+    @Tag("engines")
     void acknowledgedEntriesSurviveThatAllNodesLosePower(String fileSystem) throws Exception {
         Report report = Report.begin("power-" + fileSystem, 0);
         try (PoweredCluster powered =
@@ -203,9 +205,9 @@ class ClusterPowerLossTest {
     /** Notes what counts; returns what was acknowledged too late to count. */
     private LogClient.Answers losePowerUnderLoad(PoweredCluster powered, String name, boolean killFirst, int entries)
             throws Exception {
-        try (QuorateClient client = powered.cluster().client(APPEND_TIMEOUT)) {
-            LogClient load =
-                    new LogClient(client.shard(ChaosCluster.LOG), name, APPEND_TIMEOUT, 0, OUTSTANDING, PADDING);
+        try (QuorateClient client = powered.cluster().client(APPEND_TIMEOUT);
+                LogClient load =
+                        new LogClient(client.shard(ChaosCluster.LOG), name, APPEND_TIMEOUT, 0, OUTSTANDING, PADDING)) {
             load.start();
             Awaitility.await("acknowledged entries")
                     .atMost(PATIENCE)

@@ -28,9 +28,9 @@ class ColdStartTest {
     void aCrowdAtAColdClusterIsServed() throws Exception {
         try (ChaosCluster cluster = ChaosCluster.start(directory.resolve("nodes"), UnaryOperator.identity())) {
             ClientConfig config = ClientConfig.of(cluster.addresses().toArray(String[]::new));
-            try (QuorateClient client = QuorateClient.create(config)) {
-                LogClient crowd =
-                        new LogClient(client.shard(ChaosCluster.LOG), "entry", config.timeout(), 0, AT_ONCE, 100);
+            try (QuorateClient client = QuorateClient.create(config);
+                    LogClient crowd =
+                            new LogClient(client.shard(ChaosCluster.LOG), "entry", config.timeout(), 0, AT_ONCE, 100)) {
                 crowd.start();
                 Awaitility.await("as many as came at once")
                         .atMost(PATIENCE)

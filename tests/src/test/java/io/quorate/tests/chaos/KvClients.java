@@ -40,7 +40,7 @@ import java.util.concurrent.TimeoutException;
  * is written once. An answer that comes later than the deadline it was asked for, or a failure that is no outcome, ends the client and
  * fails {@link #stop}.
  */
-final class KvClients {
+final class KvClients implements AutoCloseable {
     static final int KEYS = 32;
 
     private static final int LONGEST_PAUSE_MICROS = 6_000;
@@ -111,6 +111,12 @@ final class KvClients {
             failures.forEach(error::addSuppressed);
             throw error;
         }
+    }
+
+    /** Ends the clients of a test that has failed. */
+    @Override
+    public void close() {
+        stopping.countDown();
     }
 
     Silence silence() {

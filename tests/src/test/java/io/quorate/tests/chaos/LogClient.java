@@ -20,7 +20,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** A client that appends entries to the log shard, each different, several outstanding, and remembers what it was told of each. */
-final class LogClient {
+final class LogClient implements AutoCloseable {
     private static final Duration LATENESS = Duration.ofSeconds(30);
 
     private final ShardClient shard;
@@ -135,5 +135,11 @@ final class LogClient {
         if (failure != null) {
             throw new AssertionError("the log client failed", failure);
         }
+    }
+
+    /** Ends the appends of a test that has failed. A closed client rejects each at once, and the answers would fill the heap. */
+    @Override
+    public void close() {
+        stopping.countDown();
     }
 }

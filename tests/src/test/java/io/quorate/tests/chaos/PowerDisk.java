@@ -30,6 +30,7 @@ final class PowerDisk implements AutoCloseable {
      * @param fileSystem xfs or ext4
      */
     static PowerDisk create(Path image, Path mountPoint, String fileSystem) throws IOException {
+        Shell.run("xfs_io", "-V"); // Without it, the test would fail only when it cuts the power.
         Files.createDirectories(mountPoint);
         Shell.run("truncate", "-s", "600M", image.toString());
         Shell.run("mkfs." + fileSystem, "-q", fileSystem.equals("xfs") ? "-f" : "-F", image.toString());

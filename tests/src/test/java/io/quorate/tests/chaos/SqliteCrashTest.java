@@ -93,8 +93,8 @@ class SqliteCrashTest {
     }
 
     private void underLoad(ChaosCluster cluster, int round, boolean lateAnswersCount, Runnable fault) throws Exception {
+        Map<ShardId, LogClient> loads = new HashMap<>();
         try (QuorateClient client = cluster.client(TIMEOUT)) {
-            Map<ShardId, LogClient> loads = new HashMap<>();
             SHARDS.forEach(
                     shard -> loads.put(shard, new LogClient(client.shard(shard), "r" + round, TIMEOUT, 1000, 32, 0)));
             loads.values().forEach(LogClient::start);
@@ -110,6 +110,8 @@ class SqliteCrashTest {
             if (lateAnswersCount) {
                 count.run();
             }
+        } finally {
+            loads.values().forEach(LogClient::close);
         }
     }
 
