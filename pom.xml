@@ -83,7 +83,7 @@
     <!-- The last line of Checkstyle that runs on Java 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>
     <!-- Tests left out of a plain build: the long suites, which the profiles below turn on. -->
-    <excludedTags>integration | chaos | jmh</excludedTags>
+    <excludedTags>integration | release | chaos | jmh</excludedTags>
     <includedTags/>
     <!-- Short tests do not get back what the optimising compiler takes of the processors; the long suites have it. -->
     <test.compiler.level>1</test.compiler.level>
@@ -211,12 +211,24 @@
         </plugins>
       </build>
     </profile>
-    <!-- The cluster tests that a plain build leaves out, and the rolling upgrade: mvn -B verify -Pintegration -->
+    <!-- The cluster tests that a plain build leaves out: mvn -B verify -Pintegration -->
     <profile>
       <id>integration</id>
-      <modules><module>bench/peers</module></modules>
       <properties>
         <includedTags>integration</includedTags>
+        <checkstyle.skip>true</checkstyle.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <excludedTags>release | chaos | jmh</excludedTags>
+      </properties>
+    </profile>
+    <!-- Earlier releases, Maven runs, other programs, the browser, and the demonstrations and benchmarks: mvn -B verify -Prelease -->
+    <profile>
+      <id>release</id>
+      <modules><module>bench/peers</module></modules>
+      <properties>
+        <includedTags>release</includedTags>
+        <checkstyle.skip>true</checkstyle.skip>
+        <spotless.check.skip>true</spotless.check.skip>
         <excludedTags>chaos | jmh</excludedTags>
       </properties>
     </profile>
@@ -232,6 +244,16 @@
         <includedTags>chaos</includedTags>
         <excludedTags/>
         <test.compiler.level>4</test.compiler.level>
+      </properties>
+    </profile>
+    <!-- The fault tests that matter most; the module tests says how long each runs. It needs root. -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <includedTags>faults</includedTags>
+        <checkstyle.skip>true</checkstyle.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+        <excludedTags/>
       </properties>
     </profile>
     <!-- Time and memory of single operations, and speed of the codec: mvn -B verify -Pjmh -pl wal -am -->
@@ -355,6 +377,7 @@
               <aws.disableEc2Metadata>true</aws.disableEc2Metadata>
               <jqwik.database>${project.build.directory}/jqwik-database-${surefire.forkNumber}</jqwik.database>
               <jqwik.reporting.onlyfailures>true</jqwik.reporting.onlyfailures>
+              <junit.jupiter.extensions.autodetection.enabled>true</junit.jupiter.extensions.autodetection.enabled>
             </systemPropertyVariables>
           </configuration>
         </plugin>

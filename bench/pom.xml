@@ -82,7 +82,7 @@
     </profile>
     <!-- BenchCompareTest starts the SOFAJRaft server. This orders the build, and adds nothing to any class path. -->
     <profile>
-      <id>integration</id>
+      <id>release</id>
       <dependencies>
         <dependency>
           <groupId>io.quorate</groupId>
@@ -112,9 +112,7 @@
                 <root>${project.basedir}/../cli/src/test/java</root>
               </compileSourceRoots>
               <testIncludes>
-                <include>io/quorate/cli/command/CommandCluster.java</include>
                 <include>io/quorate/cli/command/CommandRun.java</include>
-                <include>io/quorate/cli/command/LocalNodes.java</include>
                 <include>io/quorate/cli/compatibility/Baselines.java</include>
                 <include>io/quorate/cli/compatibility/Build.java</include>
                 <include>io/quorate/cli/compatibility/CommandReply.java</include>
@@ -122,8 +120,10 @@
                 <include>io/quorate/cli/compatibility/ProcessScenario.java</include>
                 <include>io/quorate/cli/compatibility/Recorder.java</include>
                 <include>io/quorate/cli/compatibility/Snapshot.java</include>
+                <include>io/quorate/cli/fixture/*.java</include>
                 <include>io/quorate/cli/manual/ManualPage.java</include>
               </testIncludes>
+              <testExcludes><exclude>**/*Test.java</exclude></testExcludes>
             </configuration>
           </execution>
         </executions>

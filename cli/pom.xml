@@ -47,9 +47,10 @@
   </build>
 
   <profiles>
+    <profile><id>integration</id><properties><test.jvms>4</test.jvms></properties></profile>
     <!-- The generator of GeneratedClientTest, and what its client needs beyond the test class path. -->
     <profile>
-      <id>integration</id>
+      <id>release</id>
       <build>
         <plugins>
           <plugin>

@@ -20,9 +20,44 @@
   <profiles>
     <!-- What disturbs the machine runs alone. -->
     <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
+    <!-- The short run of the chaos profile, on Raft and gossip and then on Paxos: mvn -B test -Pfaults -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <test.jvms>1</test.jvms>
+        <test.compiler.level>4</test.compiler.level>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <chaos.seconds>75</chaos.seconds>
+                <chaos.rounds>2</chaos.rounds>
+                <quorate.seeds>6</quorate.seeds>
+              </systemPropertyVariables>
+            </configuration>
+            <executions>
+              <execution>
+                <id>on-paxos</id>
+                <goals><goal>test</goal></goals>
+                <configuration>
+                  <groups>faults &amp; engines</groups>
+                  <reportNameSuffix>paxos</reportNameSuffix>
+                  <systemPropertyVariables><consensus>paxos</consensus></systemPropertyVariables>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- The RocksDB example is tested here, because a build of its own would lengthen .ci/run. -->
     <profile>
       <id>integration</id>
+      <properties><test.jvms>5</test.jvms></properties>
       <build>
         <plugins>
           <plugin>
@@ -67,6 +102,28 @@
 
   <build>
     <plugins>
+      <!-- The fixture for whole nodes, as source: a jar of tests would be missing in builds that compile none. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>test-helpers</id>
+            <phase>process-test-resources</phase>
+            <goals><goal>testCompile</goal></goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/../cli/src/test/java</root>
+              </compileSourceRoots>
+              <testIncludes>
+                <include>io/quorate/cli/command/CommandRun.java</include>
+                <include>io/quorate/cli/fixture/*.java</include>
+              </testIncludes>
+              <testExcludes><exclude>**/*Test.java</exclude></testExcludes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>

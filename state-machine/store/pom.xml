@@ -23,7 +23,7 @@
     <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
     <!-- The oldest and newest supported version of RocksDB and an unsupported one, for RocksDbVersionsTest. -->
     <profile>
-      <id>integration</id>
+      <id>release</id>
       <build>
         <plugins>
           <plugin>

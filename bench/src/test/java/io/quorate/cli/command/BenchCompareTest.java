@@ -53,7 +53,7 @@ class BenchCompareTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void paxosAndSofajraftGoThroughEveryPhase(@TempDir Path reports) throws IOException {
         Path page = reports.resolve("compare.html");
         JsonNode result = bench(
@@ -70,7 +70,7 @@ class BenchCompareTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void etcdGoesThroughEveryPhase() throws IOException {
         assumeTrue(PeerServers.etcdVersion().isPresent(), "etcd is not installed");
 
@@ -79,7 +79,7 @@ class BenchCompareTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void raftRunsWithoutFramesAndSaysThatItDidNotGetWarm() throws IOException {
         JsonNode result = run(
                 "compare --systems raft-grpc --state-machines rocksdb --phases warm,reads --keys 500 --duration 1s --warmup-max 1s"
@@ -97,7 +97,7 @@ class BenchCompareTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void aSystemThatCannotStartFailsTheCommandButNotTheNextSystem() throws IOException {
         JsonNode result = bench(
                 "compare --systems raft,sofajraft --state-machines none --phases one --duration 1s --peer-build peers/target"
@@ -109,7 +109,7 @@ class BenchCompareTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void eachRoundIsReportedAndTheirMedianIsPlotted(@TempDir Path reports) throws IOException {
         Path plot = reports.resolve("cold.svg");
         JsonNode result = bench(
@@ -129,7 +129,7 @@ class BenchCompareTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos", "etcd"})
-    @Tag("integration")
+    @Tag("release")
     void ycsbVerifiesEveryReadOfItsFourWorkloads(String system) throws IOException {
         assumeTrue(!system.equals("etcd") || PeerServers.etcdVersion().isPresent(), "etcd is not installed");
         JsonNode trial = bench(
@@ -144,7 +144,7 @@ class BenchCompareTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void aProblemFailsTheYcsbCommand() throws IOException {
         JsonNode result = bench("ycsb --systems raft --jvm-arg=-XX:+NoSuchOption", ExitCode.FAILED);
 

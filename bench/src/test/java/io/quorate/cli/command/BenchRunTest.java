@@ -46,7 +46,7 @@ class BenchRunTest {
                 .isEmpty();
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void idleShardsAreMeasuredAtEachStep() throws Exception {
         String command = "bench idle --consensus paxos --shards 1,20 --settle 0s --duration 1s --json";
@@ -62,7 +62,7 @@ class BenchRunTest {
         assertThatNothingIsLeftBut();
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void appendsAreMeasuredAgainstBareRatisAndReported() throws Exception {
         Path file = directory.resolve("bench.json");
@@ -152,7 +152,7 @@ class BenchRunTest {
         assertThat(large.err()).contains("--value-bytes: 1048576 at most");
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void readsOfFollowersAndLoadOverSeveralShardsAreMeasured() throws Exception {
         CommandRun run = run(

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -50,13 +51,13 @@ class CommandAnswersTest {
     @TempDir
     private static Path directory;
 
-    private static CommandCluster cluster;
-    private static LocalNodes nodes;
+    private static LocalCluster cluster;
+    private static LocalCluster nodes;
 
     @BeforeAll
     static void foundACluster() throws IOException {
-        cluster = new CommandCluster(directory, 4, "drain: 1s\n");
-        nodes = cluster.nodes();
+        cluster = LocalCluster.withShards(directory, "");
+        nodes = cluster;
     }
 
     @AfterAll
@@ -65,11 +66,11 @@ class CommandAnswersTest {
     }
 
     private static CommandRun run(String command) {
-        return cluster.run(command.split(" "));
+        return cluster.command(command.split(" "));
     }
 
     private static CommandRun runAt(String servers, String command) {
-        return cluster.runAt(servers, command.split(" "));
+        return cluster.command((command + " --server " + servers).split(" "));
     }
 
     private static JsonNode json(String command) throws IOException {
@@ -197,7 +198,7 @@ class CommandAnswersTest {
                 "standby demote copy --yes",
                 "standby rejoin copy --yes --save " + directory.resolve("saved"))) {
             CommandRun run = run(call + " --json");
-            JsonNode object = CommandCluster.ONE_OBJECT.readTree(run.out());
+            JsonNode object = LocalCluster.ONE_OBJECT.readTree(run.out());
             assertThat(object.isObject()).as(call + ": " + run).isTrue();
             // The nodes in this process cannot give their logs, so 'debug' prints a result with gaps.
             boolean partial = call.startsWith("debug ") && run.status() == ExitCode.PARTLY.status();
@@ -225,18 +226,18 @@ class CommandAnswersTest {
                 List.of("topology", "validate", topology.toString(), "--json"),
                 List.of("node", "--config", config.toString(), "--check", "--json"))) {
             CommandRun run = CommandRun.of(local.toArray(String[]::new));
-            assertThat(CommandCluster.ONE_OBJECT.readTree(run.out()).isObject()).isTrue();
+            assertThat(LocalCluster.ONE_OBJECT.readTree(run.out()).isObject()).isTrue();
             calls.put("quorate " + local.get(0), local.get(0));
             calls.put("quorate " + local.get(0) + " " + local.get(1), local.get(0));
         }
         for (String command : List.of("verify", "inspect", "dump", "repair")) {
             CommandRun run = CommandRun.of("wal", command, directory.toString(), "--json");
-            assertThat(CommandCluster.ONE_OBJECT.readTree(run.out()).isObject()).isTrue();
+            assertThat(LocalCluster.ONE_OBJECT.readTree(run.out()).isObject()).isTrue();
             calls.put("quorate wal " + command, command);
         }
         CommandRun measured = CommandRun.of(
                 ("bench wal --json --rounds 1 --duration 100ms --log-mib 1 --dir " + directory).split(" "));
-        assertThat(CommandCluster.ONE_OBJECT.readTree(measured.out()).path("appends"))
+        assertThat(LocalCluster.ONE_OBJECT.readTree(measured.out()).path("appends"))
                 .hasSize(1);
         calls.put("quorate bench wal", "bench wal");
         assertThat(CommandTreeTest.everyCommand()
@@ -351,9 +352,7 @@ class CommandAnswersTest {
             await().atMost(PATIENCE).until(() -> out.toString().contains("before"));
             nodes.stopAll();
             await().atMost(PATIENCE).until(() -> err.toString().contains("log tail: waiting for a leader, at lsn "));
-            for (int node = 1; node <= 4; node++) {
-                nodes.start(node);
-            }
+            nodes.startAll(4);
             append("behind");
             await().atMost(PATIENCE).until(() -> out.toString().contains("behind"));
             await().atMost(PATIENCE).until(() -> err.toString().contains("log tail: goes on from lsn "));

@@ -17,7 +17,7 @@ class CommandInterfaceTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void jsonFieldsOfBenchmarksAndDemonstrationsStay() throws IOException {
         Baselines.assertNoBreak("benchmarks.txt", ProcessScenario.take(directory));
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.AccessToken;
@@ -115,7 +116,7 @@ class AccessMatrixTest {
     private static final List<Holder> HOLDERS = new ArrayList<>();
     private static final CompletableFuture<Server> SERVER = new CompletableFuture<>();
     private static TrialCredentials credentials;
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
     private static QuorateNode node;
     private static Holder operator;
     private static Holder writer;
@@ -161,7 +162,7 @@ class AccessMatrixTest {
     static void startNode() throws IOException {
         credentials = TrialCredentials.make(directory.resolve("tls"), "n1,unlisted");
         credentials.setPolicy(credentials.policy().replace(", 'unlisted'", ""));
-        nodes = new LocalNodes(directory, 1, credentials.settings("n1"));
+        nodes = LocalCluster.daemons(directory, credentials.settings("n1"));
         node = nodes.start(1).node();
         NodeModules.attach(node, new ServerProbe());
         for (String command : List.of(

@@ -1,12 +1,14 @@
 package io.quorate.cli.command;
 
-import static io.quorate.cli.command.MovableNodes.freeAddresses;
+import static io.quorate.cli.fixture.LocalCluster.freeAddresses;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -36,7 +38,7 @@ class AddressChangeTest {
     @TempDir
     private Path directory;
 
-    private MovableNodes nodes;
+    private LocalCluster nodes;
     private final List<String> written = new ArrayList<>();
 
     @AfterEach
@@ -46,8 +48,17 @@ class AddressChangeTest {
 
     private List<String> bootstrap(int count, Optional<TlsFiles> tls) throws IOException {
         List<String> addresses = freeAddresses(count);
-        nodes = new MovableNodes(directory, tls);
-        nodes.restartAll(addresses, NO_SEEDS);
+        nodes = LocalCluster.daemons(
+                        directory,
+                        "drain: 1ms\n"
+                                + tls.map(files -> "tls: {certificate: %s, key: %s, ca: %s}"
+                                                .formatted(files.certificate(), files.privateKey(), files.trusted()))
+                                        .orElse(""))
+                .askingFirstNode()
+                .withOptions(tls.map(files -> "--tls-ca %s --tls-cert %s --tls-key %s"
+                                .formatted(files.trusted(), files.certificate(), files.privateKey()))
+                        .orElse(""));
+        nodes.restartAt(addresses, "");
         nodes.run("init --server " + String.join(",", addresses));
         return addresses;
     }
@@ -59,7 +70,7 @@ class AddressChangeTest {
 
     /** Every replica must take a new write, and no earlier one may be missing. */
     private void assertAllTakePart(String key) {
-        nodes.awaitSettled();
+        awaitSettled(nodes);
         written.add(key);
         for (String shard : ENGINES) {
             nodes.eventually("kv put " + shard + " " + key + " value --concern all");
@@ -76,21 +87,21 @@ class AddressChangeTest {
         assertAllTakePart("unmoved");
 
         nodes.stop("n3");
-        nodes.start("n3", freeAddresses(1).get(0), NO_SEEDS);
+        nodes.startAt("n3", freeAddresses(1).get(0));
         assertAllTakePart("one-moved");
 
-        nodes.restartAll(List.of(first.get(1), nodes.address("n3"), first.get(3), first.get(0)), NO_SEEDS);
+        nodes.restartAt(List.of(first.get(1), nodes.address("n3"), first.get(3), first.get(0)), "");
         assertAllTakePart("swapped");
 
         List<String> next = freeAddresses(4);
-        nodes.restartAll(next, NO_SEEDS);
+        nodes.restartAt(next, "");
         assertThat(nodes.attempt("status --server " + String.join(",", next)).out())
                 .contains("n1 has moved from " + first.get(1) + " to " + next.get(0), "'seeds'");
         nodes.stop("n4");
-        nodes.start("n4", next.get(3), next);
+        nodes.startAt("n4", next.get(3), "seeds: " + next);
         assertAllTakePart("all-moved");
 
-        nodes.restartAll(next, NO_SEEDS);
+        nodes.restartAt(next, "");
         for (String shard : ENGINES) {
             nodes.run("peers add " + shard + " " + next.get(1));
             nodes.run("peers add " + shard + " " + next.get(3));
@@ -111,14 +122,15 @@ class AddressChangeTest {
         Files.delete(directory.resolve("n1/ADDRESSES")); // as the first release leaves a directory
         List<String> next = freeAddresses(1);
 
-        try (MovableNodes strangers = new MovableNodes(directory.resolve("strangers"), Optional.empty())) {
-            strangers.restartAll(old, next);
+        try (LocalCluster strangers = LocalCluster.daemons(directory.resolve("strangers"), "drain: 1ms")
+                .askingFirstNode()) {
+            strangers.restartAt(old, "seeds: " + next);
             strangers.run("init");
             strangers.run("shards create raft --replicas 1");
-            nodes.restartAll(next, old);
+            nodes.restartAt(next, "seeds: " + old);
 
             assertAllTakePart("elsewhere");
-            strangers.awaitSettled();
+            awaitSettled(strangers);
             assertThat(strangers.run("kv scan raft")).doesNotContain(written);
         }
     }
@@ -129,15 +141,15 @@ class AddressChangeTest {
         nodes.run("shards create four --replicas 4");
         nodes.run("shards create three --nodes n1,n2,n3");
         nodes.run("shards create gossip --consensus gossip --nodes n1,n2,n3");
-        nodes.awaitSettled();
+        awaitSettled(nodes);
         try (QuorateClient client =
-                QuorateClient.create(ClientConfig.of(first.get(0)).withTimeout(MovableNodes.TIMEOUT))) {
+                QuorateClient.create(ClientConfig.of(first.get(0)).withTimeout(LocalCluster.TIMEOUT))) {
             KvClient three = KvClient.of(client.shard(new ShardId("three")));
             three.put(Bytes.utf8("key"), Bytes.utf8("value"));
             nodes.stop("n2");
             nodes.stop("n3");
-            nodes.start("n2", first.get(2), NO_SEEDS);
-            await().atMost(MovableNodes.TIMEOUT)
+            nodes.startAt("n2", first.get(2));
+            await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> !nodes.run("shards list --json").contains(first.get(1)));
             nodes.eventually("leader transfer three n2");
             three.put(Bytes.utf8("key"), Bytes.utf8("the client follows"));
@@ -153,7 +165,7 @@ class AddressChangeTest {
         try (AdminClient olderCommand = new AdminClient(Optional.empty())) {
             ObjectNode close = DescriptorJson.write(
                     nodes.replica("n2", "three").orElseThrow().descriptor());
-            assertThatThrownBy(() -> olderCommand.call(first.get(2), "shard.close", close, MovableNodes.TIMEOUT))
+            assertThatThrownBy(() -> olderCommand.call(first.get(2), "shard.close", close, LocalCluster.TIMEOUT))
                     .hasMessageContaining("[n2, n3]");
         }
         for (String shard : List.of("three", "gossip")) {
@@ -169,5 +181,22 @@ class AddressChangeTest {
         assertThat(nodes.attempt("kv put four key lost --timeout 2s").status())
                 .as("a write on two voters of four")
                 .isNotZero();
+    }
+
+    /** Waits until the cluster is healthy, and its status and metadata name each node at its current address only. */
+    private static void awaitSettled(LocalCluster cluster) {
+        await("current addresses").atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+            for (String command : List.of("status", "nodes list", "shards list")) {
+                List<JsonNode> peers = LocalCluster.ONE_OBJECT
+                        .readTree(cluster.run(command + " --json"))
+                        .findParents("address");
+                assertThat(peers).as(command).isNotEmpty().allSatisfy(peer -> {
+                    String node =
+                            peer.path(peer.has("id") ? "id" : "peer").asText().split("\\.")[0];
+                    assertThat(cluster.running()).containsKey(node);
+                    assertThat(peer.path("address").asText()).isEqualTo(cluster.address(node));
+                });
+            }
+        });
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -18,7 +19,6 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,9 +38,9 @@ class ArbiterCommandsTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes east;
-    private LocalNodes west;
-    private LocalNodes third;
+    private LocalCluster east;
+    private LocalCluster west;
+    private LocalCluster third;
     private SlowProxy link;
 
     @BeforeEach
@@ -99,9 +99,7 @@ class ArbiterCommandsTest {
         }
 
         west.stopAll(); // The successor would call the old primary, which the arbiter alone must fence.
-        for (int node = 1; node <= 3; node++) {
-            east.start(node);
-        }
+        east.startAll(3);
         for (String shard : shards) {
             awaitStatus(east, shard, "FENCED", "the arbiter has voted for the standby's promotion");
             assertFenced(shard);
@@ -169,9 +167,7 @@ class ArbiterCommandsTest {
         awaitStatus(east, "orders", "FENCED");
         assertFenced("orders");
         east.stopAll();
-        for (int node = 1; node <= 3; node++) {
-            east.start(node);
-        }
+        east.startAll(3);
         assertFenced("orders");
 
         assertRefused(east, "standby arbiter remove forced --yes", "--force");
@@ -207,11 +203,9 @@ class ArbiterCommandsTest {
         assertFenced("orders", "standby");
     }
 
-    private LocalNodes site(String name, int count, String settings) throws IOException {
-        LocalNodes nodes = new LocalNodes(Files.createDirectory(directory.resolve(name)), count, settings);
-        for (int node = 1; node <= count; node++) {
-            nodes.start(node);
-        }
+    private LocalCluster site(String name, int count, String settings) throws IOException {
+        LocalCluster nodes = LocalCluster.daemons(directory.resolve(name), settings);
+        nodes.startAll(count);
         CommandRun.run("init --server " + nodes.servers(count));
         return nodes;
     }
@@ -225,7 +219,7 @@ class ArbiterCommandsTest {
         awaitShipped(shard);
     }
 
-    private void moveLeader(LocalNodes site, String shard) {
+    private void moveLeader(LocalCluster site, String shard) {
         at(site, "leader transfer " + shard + (at(site, "leader show " + shard).startsWith("n1") ? " n2" : " n1"));
     }
 
@@ -266,33 +260,33 @@ class ArbiterCommandsTest {
                 .contains(", 0 entries behind"));
     }
 
-    private static void awaitRole(LocalNodes site, String shard, boolean standby) {
+    private static void awaitRole(LocalCluster site, String shard, boolean standby) {
         await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(site.replicas(shard))
                 .isNotEmpty()
                 .allMatch(replica -> replica.shipping().standing().standby() == standby));
     }
 
-    private void awaitStatus(LocalNodes site, String shard, String... texts) {
+    private void awaitStatus(LocalCluster site, String shard, String... texts) {
         await().atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(
                         attempt(site, "standby arbiter status " + shard).out())
                 .contains(texts));
     }
 
-    private void assertRefused(LocalNodes site, String command, String reason) {
+    private void assertRefused(LocalCluster site, String command, String reason) {
         CommandRun run = attempt(site, command);
         assertThat(run.err()).as("%s", run).contains(reason);
         assertThat(run.status()).as("%s", run).isEqualTo(ExitCode.REFUSED.status());
     }
 
-    private String servers(LocalNodes site) {
+    private String servers(LocalCluster site) {
         return site.servers(site == east ? 3 : 1);
     }
 
-    private String at(LocalNodes site, String command) {
+    private String at(LocalCluster site, String command) {
         return CommandRun.run(command + " --server " + servers(site)).out().strip();
     }
 
-    private CommandRun attempt(LocalNodes site, String command) {
+    private CommandRun attempt(LocalCluster site, String command) {
         return CommandRun.of((command + " --timeout 60s --server " + servers(site)).split(" "));
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.DirectoryArchiveStore;
@@ -49,7 +50,7 @@ class ArchiveCommandsTest {
     }
 
     private static long lsnOf(String line) throws IOException {
-        return CommandCluster.ONE_OBJECT
+        return LocalCluster.ONE_OBJECT
                 .readTree(run(line + " --json").out())
                 .path("lsn")
                 .asLong();
@@ -59,7 +60,7 @@ class ArchiveCommandsTest {
     void aShardIsMadeAgainAsItWasAtItsEndAtAnEntryAndAtATime() throws IOException {
         Path key = Files.writeString(directory.resolve("key"), "00112233445566778899aabbccddeeff\n");
         Path there = directory.resolve("archive");
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "archiveKey: " + key + "\n")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory, "archiveKey: " + key + "\n")) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);
@@ -75,7 +76,7 @@ class ArchiveCommandsTest {
             await("the last entry is archived").atMost(PATIENCE).until(() -> {
                 CommandRun listed = CommandRun.of((list + " --json").split(" "));
                 return listed.status() == 0
-                        && CommandCluster.ONE_OBJECT
+                        && LocalCluster.ONE_OBJECT
                                         .readTree(listed.out())
                                         .path("end")
                                         .asLong()
@@ -121,7 +122,7 @@ class ArchiveCommandsTest {
     @Test
     void aRestoreBeginsWithAStateWhereOldLogWasLetGoAndGoesOnWhereItBrokeOff() throws IOException {
         Path there = directory.resolve("archive");
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);

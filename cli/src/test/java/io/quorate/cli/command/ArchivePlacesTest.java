@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -35,21 +36,21 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchivePlacesTest {
     private static final ShardId SHARD = new ShardId("s");
 
-    private final String address = MovableNodes.freeAddresses(1).get(0);
+    private final String address = LocalCluster.freeAddresses(1).get(0);
 
     @TempDir
     private Path directory;
 
     private Path allowed;
     private Path other;
-    private MovableNodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
 
     @BeforeEach
     void createAShard() throws IOException {
         allowed = Files.createDirectory(directory.resolve("allowed"));
         other = Files.createDirectory(directory.resolve("other"));
-        nodes = new MovableNodes(directory, Optional.empty());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
         admin = ClusterAdmin.of(address);
         restartAllowing(allowed);
         nodes.run("init --voters 1");
@@ -64,7 +65,7 @@ class ArchivePlacesTest {
 
     private void restartAllowing(Path place) throws IOException {
         nodes.close();
-        nodes.start("n1", address, List.of(), "archivePlaces: [" + place + "]\n");
+        nodes.startAt("n1", address, "archivePlaces: [" + place + "]\n");
     }
 
     private Archive writeAndAwaitArchived(String key, Path place) {
@@ -75,7 +76,7 @@ class ArchivePlacesTest {
     private Archive awaitArchived(Path place) {
         long last = admin.typed().leader(SHARD).appliedLsn();
         nodes.run("kv put s tick archived");
-        return await().atMost(MovableNodes.TIMEOUT)
+        return await().atMost(LocalCluster.TIMEOUT)
                 .until(
                         () -> Archive.find(new DirectoryArchiveStore(place))
                                 .filter(found -> found.manifest().end().value() > last),
@@ -84,7 +85,7 @@ class ArchivePlacesTest {
     }
 
     private void awaitRefusalInStatus(Path place) {
-        await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> {
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
             CommandRun status = nodes.attempt("status");
             assertThat(status.out()).contains("'archivePlaces' do not allow " + place);
             assertThat(status.status()).isNotZero();
@@ -172,7 +173,7 @@ class ArchivePlacesTest {
                 Optional.of(allowed.toString()));
         ClusterCalls calls = NodeModules.calls(admin);
         calls.call(address, ShardOps.PRELOAD, request);
-        return await().atMost(MovableNodes.TIMEOUT)
+        return await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> calls.call(address, ShardOps.POLL_PRELOAD, request).stage(), it -> it != Stage.READING);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ class ArchiveStartTest {
         Path key = Files.writeString(directory.resolve("key"), "00112233445566778899aabbccddeeff\n");
         Path belowAFile = key.resolve("archive");
         Path there = directory.resolve("archive");
-        try (LocalNodes nodes = new LocalNodes(directory, 2, "archiveKey: " + key)) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory, "archiveKey: " + key)) {
             nodes.start(1);
             nodes.start(2, "");
             String at = " --server " + nodes.servers(2);

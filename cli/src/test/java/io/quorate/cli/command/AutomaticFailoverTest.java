@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
@@ -38,16 +39,14 @@ class AutomaticFailoverTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
     private FailoverAdmin failover;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new LocalNodes(directory, 4, "drain: 1s");
-        for (int node = 1; node <= 4; node++) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.daemons(directory);
+        nodes.startAll(4);
         CommandRun.run("init --server " + nodes.servers(3));
         admin = ClusterAdmin.of(nodes.servers(3).split(","));
         failover = FailoverAdmin.of(admin);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.ShardId;
@@ -84,7 +85,7 @@ class BackupCommandsTest {
         List<ShardId> halves = List.of(new ShardId("left"), new ShardId("right"));
         try (ClusterAdmin admin = ClusterAdmin.of(cluster.address(1))) {
             new ShardSplit(admin, new ShardId("whole"), hook)
-                    .run(new ShardSplit.Request(halves, Optional.of("m"), Optional.empty(), BackupCluster.TIMEOUT));
+                    .run(new ShardSplit.Request(halves, Optional.of("m"), Optional.empty(), LocalCluster.TIMEOUT));
         }
     }
 
@@ -94,7 +95,7 @@ class BackupCommandsTest {
                 cluster.run("standby attach whole " + cluster.address(1) + " --as " + half + " --name " + half));
         cluster.run("standby demote whole --yes");
         for (String half : halves) {
-            await().atMost(BackupCluster.TIMEOUT).until(() -> cluster.replicas(half)
+            await().atMost(LocalCluster.TIMEOUT).until(() -> cluster.replicas(half)
                     .get(0)
                     .status()
                     .applied()
@@ -138,7 +139,7 @@ class BackupCommandsTest {
                     .isEqualTo("35");
             assertThat(fresh.run("nodes list")).contains("rack-a");
             await("the restored timer")
-                    .atMost(BackupCluster.TIMEOUT)
+                    .atMost(LocalCluster.TIMEOUT)
                     .untilAsserted(() -> fresh.expect(ExitCode.NOT_FOUND, "kv get orders lease"));
 
             fresh.start(2);

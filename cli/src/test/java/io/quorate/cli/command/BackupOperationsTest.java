@@ -215,7 +215,7 @@ class BackupOperationsTest {
                 .allMatch(name -> name.startsWith("backup-1/") || name.equals("owner"));
     }
 
-    private void abortARestore(BackupCluster cluster, ClusterAdmin admin) {
+    private void abortARestore(BackupCluster cluster, ClusterAdmin admin) throws IOException {
         Path place = directory.resolve("allowed/new");
         OperationsAdmin operations = OperationsAdmin.of(admin);
         for (String shard : List.of("a --nodes n1", "b --nodes n1", "c --nodes n2")) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.backup.BackupCondition;
 import io.quorate.failover.backup.BackupInfo;
 import io.quorate.failover.backup.Backups;
@@ -50,7 +51,7 @@ class BackupScheduleTest {
 
             // The stopped node has a gossip replica, so its successor makes only incomplete backups.
             awaitBackup(place, backup -> !backup.isComplete());
-            await().atMost(BackupCluster.TIMEOUT).untilAsserted(() -> assertThat(
+            await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                             old.expect(ExitCode.PARTLY, "status --json").out())
                     .contains("backup_overdue"));
             assertThat(old.metric("quorate_backup_overdue")).isEqualTo(1);
@@ -63,7 +64,7 @@ class BackupScheduleTest {
             write(old, "third");
             digests = old.digests(SHARDS);
             awaitBackup(place, BackupInfo::isComplete);
-            await().atMost(BackupCluster.TIMEOUT)
+            await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> Backups.in(place).list().size() == 2);
             old.awaitHealthy();
             assertThat(old.run("backup schedule --remove")).contains("no backup schedule");
@@ -103,7 +104,7 @@ class BackupScheduleTest {
             cluster.run("kv put lost k precious");
             cluster.run("backup schedule " + place + " --every 1s --keep 1");
             awaitBackup(place, BackupInfo::isComplete);
-            await().atMost(BackupCluster.TIMEOUT).until(() -> Files.exists(directory.resolve("n/n2/BACKUP-SCHEDULE")));
+            await().atMost(LocalCluster.TIMEOUT).until(() -> Files.exists(directory.resolve("n/n2/BACKUP-SCHEDULE")));
 
             cluster.stop(1);
             cluster.attempt("recover --lost n1 --yes", line -> {});
@@ -119,7 +120,7 @@ class BackupScheduleTest {
             assertThat(cluster.run("kv get lost k")).isEqualTo("precious");
             cluster.run("backup delete " + place + " --yes --number "
                     + last.backup().number());
-            await().atMost(BackupCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster.run("status --json"))
+            await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(cluster.run("status --json"))
                     .doesNotContain("backup_retained"));
         }
     }
@@ -138,7 +139,7 @@ class BackupScheduleTest {
             awaitBackup(place, BackupInfo::isComplete);
 
             cluster.run("raid delete orders unwanted --yes");
-            await().atMost(BackupCluster.TIMEOUT).until(() -> fileCounts(place).equals(List.of(1)));
+            await().atMost(LocalCluster.TIMEOUT).until(() -> fileCounts(place).equals(List.of(1)));
             cluster.stop(2);
             cluster.attempt("raid delete orders lost --yes", line -> {});
 
@@ -162,13 +163,13 @@ class BackupScheduleTest {
         try (BackupCluster cluster = new BackupCluster(directory.resolve("n"), 1)) {
             cluster.run("shards create orders");
             cluster.run("backup schedule " + mount + " --every 1s --keep 5");
-            await().atMost(BackupCluster.TIMEOUT)
+            await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> Backups.in(mount).list().size() > 2);
             cluster.mount.acquireUninterruptibly();
             try {
                 awaitFinding(cluster, "it hangs");
                 assertThat(cluster.run("backup schedule " + other)).contains("every 1s, keeping 5");
-                await().atMost(BackupCluster.TIMEOUT)
+                await().atMost(LocalCluster.TIMEOUT)
                         .until(() -> Backups.in(other).list().size() > 2);
                 cluster.awaitHealthy();
             } finally {
@@ -191,7 +192,7 @@ class BackupScheduleTest {
     }
 
     private static void awaitFinding(BackupCluster cluster, String text) {
-        await().atMost(BackupCluster.TIMEOUT).untilAsserted(() -> assertThat(
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         cluster.attempt("status --json", line -> {}).out())
                 .contains(text));
     }
@@ -218,7 +219,7 @@ class BackupScheduleTest {
     /** Waits for a backup that begins after now. */
     private static void awaitBackup(Path place, Predicate<BackupInfo> wanted) {
         Instant now = Instant.now();
-        await().atMost(BackupCluster.TIMEOUT).until(() -> Backups.in(place).list().stream()
+        await().atMost(LocalCluster.TIMEOUT).until(() -> Backups.in(place).list().stream()
                 .anyMatch(backup -> backup.started().isAfter(now) && wanted.test(backup)));
     }
 }

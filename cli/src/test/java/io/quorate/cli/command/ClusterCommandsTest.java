@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,11 +21,11 @@ class ClusterCommandsTest {
     @TempDir
     private static Path directory;
 
-    private static CommandCluster cluster;
+    private static LocalCluster cluster;
 
     @BeforeAll
     static void foundACluster() throws IOException {
-        cluster = new CommandCluster(directory, 5, "");
+        cluster = LocalCluster.withShards(directory, "");
     }
 
     @AfterAll
@@ -33,7 +34,7 @@ class ClusterCommandsTest {
     }
 
     private static CommandRun run(String... args) {
-        return cluster.run(args);
+        return cluster.command(args);
     }
 
     private static JsonNode json(ExitCode expected, String... args) throws IOException {
@@ -167,7 +168,7 @@ class ClusterCommandsTest {
 
     @Test
     void aWitnessVotesAndIsNeitherLeaderNorTheLastMember(@TempDir Path files) throws IOException {
-        String node = cluster.nodes().address(3);
+        String node = cluster.address(3);
         assertFails(ExitCode.USAGE, "not voter, observer or witness", "peers", "add", "orders", node, "--role", "king");
         assertFails(ExitCode.FAILED, "is no witness of", "peers", "add", "orders", node, "--role", "witness");
         json(ExitCode.OK, "standby", "create", "early", "--nodes", "n1");
@@ -226,9 +227,8 @@ class ClusterCommandsTest {
     void peersAreAddedPromotedAndRemoved() throws IOException {
         assertThat(run("shards", "create", "moving", "--nodes", "n1,n2,n3").status())
                 .isZero();
-        cluster.nodes().start(4);
-        JsonNode added =
-                json(ExitCode.OK, "peers", "add", "moving", cluster.nodes().address(4), "--observer");
+        cluster.start(4);
+        JsonNode added = json(ExitCode.OK, "peers", "add", "moving", cluster.address(4), "--observer");
         assertThat(added.path("peers").findValuesAsText("role")).contains("OBSERVER");
         added = json(ExitCode.OK, "peers", "promote", "moving", "n4");
         assertThat(added.path("peers").findValuesAsText("role")).hasSize(4).containsOnly("VOTER");

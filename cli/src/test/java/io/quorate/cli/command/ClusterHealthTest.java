@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.RunningNode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.failover.Failover;
 import io.quorate.failover.detector.Assessment;
@@ -40,12 +41,12 @@ class ClusterHealthTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
     private Failover observer;
 
     @Test
     void eachFaultIsReportedWithItsCause() throws Exception {
-        try (LocalNodes started = new LocalNodes(directory, 4, "drain: 1s")) {
+        try (LocalCluster started = LocalCluster.daemons(directory)) {
             nodes = started;
             observer = nodes.start(1, "drain: 1s\nhttp: 127.0.0.1:" + httpPort).failover();
             observer.addListener(event -> {
@@ -53,9 +54,9 @@ class ClusterHealthTest {
             });
             observer.addListener(events::add);
             assertThat(observer.report().nodes()).isEmpty();
-            NodeDaemon n2 = nodes.start(2);
-            NodeDaemon n3 = nodes.start(3);
-            NodeDaemon spare = nodes.start(4);
+            RunningNode n2 = nodes.start(2);
+            RunningNode n3 = nodes.start(3);
+            RunningNode spare = nodes.start(4);
             run("init --server " + nodes.servers(3));
             run("nodes add " + nodes.address(4) + " --server " + nodes.servers(3));
 
@@ -81,7 +82,7 @@ class ClusterHealthTest {
         eventually(() -> assertThat(status().out()).contains("4 of 4 nodes up").doesNotContain("health:"));
     }
 
-    private void aNodeWithoutAMonitorIsUnknown(NodeDaemon daemon) {
+    private void aNodeWithoutAMonitorIsUnknown(RunningNode daemon) {
         assertThatThrownBy(() -> Failover.start(daemon.node())).isInstanceOf(IllegalStateException.class);
         daemon.failover().close();
         awaitHealth(daemon, Health.UNKNOWN, HealthCause.NO_MONITOR);
@@ -90,7 +91,7 @@ class ClusterHealthTest {
         awaitHealth(daemon, Health.HEALTHY, HealthCause.NONE);
     }
 
-    private void aBrokenDiskAndAWipedNodeAreNamed(NodeDaemon n3, NodeDaemon spare) throws IOException {
+    private void aBrokenDiskAndAWipedNodeAreNamed(RunningNode n3, RunningNode spare) throws IOException {
         Path unwritable = Files.createSymbolicLink(directory.resolve("link"), directory);
         Files.move(unwritable, directory.resolve("n3/PROBE"), StandardCopyOption.ATOMIC_MOVE);
         nodes.stop(4);
@@ -120,7 +121,7 @@ class ClusterHealthTest {
                 () -> assertThat(status().out()).containsPattern("health: n1 is DEGRADED .*cut off from the majority"));
     }
 
-    private void awaitHealth(NodeDaemon daemon, Health state, HealthCause cause) {
+    private void awaitHealth(RunningNode daemon, Health state, HealthCause cause) {
         eventually(() -> assertThat(observer.report()
                         .node(daemon.node().identity().peer())
                         .orElseThrow()
@@ -129,7 +130,7 @@ class ClusterHealthTest {
                 .returns(cause, Assessment::cause));
     }
 
-    private void awaitEvent(NodeDaemon daemon, Health state, HealthCause cause) {
+    private void awaitEvent(RunningNode daemon, Health state, HealthCause cause) {
         PeerId peer = daemon.node().identity().peer();
         eventually(() -> assertThat(events)
                 .anyMatch(event -> event.peer().equals(peer)

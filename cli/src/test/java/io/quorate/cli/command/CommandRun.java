@@ -4,12 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.function.Consumer;
 import picocli.CommandLine;
 
 /** What a command printed and how it ended, run within the test's JVM. */
-record CommandRun(int status, String out, String err) {
-    static CommandRun of(String... args) {
+public record CommandRun(int status, String out, String err) {
+    public static CommandRun of(String... args) {
         return in(Main.commandLineFor(args), args);
+    }
+
+    /** Runs a command, which waits while the hook handles each line of its progress. The output is stripped. */
+    public static CommandRun watched(Consumer<String> hook, String... args) {
+        StringWriter out = new StringWriter();
+        StringWriter err = new StringWriter();
+        PrintWriter watched = new PrintWriter(err, true) {
+            @Override
+            public void println(String text) {
+                super.println(text);
+                hook.accept(text);
+            }
+        };
+        int status = Main.commandLineFor(args)
+                .setOut(new PrintWriter(out, true))
+                .setErr(watched)
+                .execute(args);
+        return new CommandRun(status, out.toString().strip(), err.toString());
     }
 
     static CommandRun in(CommandLine tree, String... args) {

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeEvacuation;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
@@ -33,16 +34,16 @@ import org.junit.jupiter.api.io.TempDir;
 class ComputedHealthTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final List<String> addresses = MovableNodes.freeAddresses(4);
+    private final List<String> addresses = LocalCluster.freeAddresses(4);
 
     @TempDir
     private Path directory;
 
-    private MovableNodes nodes;
+    private LocalCluster nodes;
 
     @BeforeEach
     void startThreeNodes() throws IOException {
-        nodes = new MovableNodes(directory, Optional.empty());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
         for (int node = 1; node <= 3; node++) {
             start(node);
         }
@@ -55,7 +56,7 @@ class ComputedHealthTest {
     }
 
     private void start(int node) throws IOException {
-        nodes.start("n" + node, addresses.get(node - 1), List.of());
+        nodes.startAt("n" + node, addresses.get(node - 1));
     }
 
     private void wipe(int node) throws IOException {
@@ -72,7 +73,7 @@ class ComputedHealthTest {
 
     private JsonNode awaitFinding(String code) {
         return await(code)
-                .atMost(MovableNodes.TIMEOUT)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> findings(code), found -> !found.isEmpty())
                 .get(0);
     }
@@ -93,7 +94,7 @@ class ComputedHealthTest {
             }
         };
         try (ClusterAdmin admin =
-                new ClusterAdmin(addresses.subList(0, 1), Optional.empty(), MovableNodes.TIMEOUT, killer)) {
+                new ClusterAdmin(addresses.subList(0, 1), Optional.empty(), LocalCluster.TIMEOUT, killer)) {
             assertThatThrownBy(() ->
                             NodeEvacuation.of(admin, new NodeId("n" + old)).replaceWith(addresses.get(newcomer - 1)))
                     .hasMessage("killed");
@@ -141,7 +142,7 @@ class ComputedHealthTest {
 
         nodes.run("failover enable");
 
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.run("failover history").contains("shard p: add n4"));
         assertThat(voters("p")).isEqualTo(3);
         assertThat(findings("voters_missing")).isEmpty();
@@ -158,9 +159,9 @@ class ComputedHealthTest {
         nodes.run("failover enable");
         wipe(3);
         JsonNode finding = awaitFinding("possible_loss");
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.run("failover history").contains("node n3: refill n3"));
-        nodes.restartAll(addresses.subList(0, 3), List.of());
+        nodes.restartAt(addresses.subList(0, 3), "");
         assertThat(awaitFinding("possible_loss")).isEqualTo(finding);
         assertThat(nodes.attempt("losses acknowledge g-0 --yes").status()).isEqualTo(ExitCode.NOT_FOUND.status());
         follow(finding);
@@ -173,7 +174,7 @@ class ComputedHealthTest {
         nodes.run("kv put g k v --concern all");
         MultiMasterGroup leaving =
                 ((MultiMasterReplica) nodes.replica("n3", "g").orElseThrow()).group();
-        leaving.handOver(leaving.roster().orElseThrow(), MovableNodes.TIMEOUT).join();
+        leaving.handOver(leaving.roster().orElseThrow(), LocalCluster.TIMEOUT).join();
 
         follow(awaitFinding("replica_problem"));
 
@@ -232,7 +233,7 @@ class ComputedHealthTest {
         assertThat(nodes.run("repair --scrub")).contains("damaged chunks rewritten: 1");
         Files.delete(chunk(2));
         nodes.run("raid get s f --save " + directory.resolve("copy"));
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.attempt("status").status() == 0
                         && nodes.attempt("raid status s").status() == 0);
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.http.BareHttp;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.tls.TestCertificates;
@@ -106,7 +107,7 @@ class ConnectionFailuresTest {
 
     @Test
     void beforeInitCommandsSaySoAtOnce() throws Exception {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             nodes.start(1);
             String node = nodes.address(1);
             for (String command : List.of(
@@ -197,7 +198,7 @@ class ConnectionFailuresTest {
 
     @Test
     void aDataDirectoryOfAnotherNodeIsRefused() throws Exception {
-        try (LocalNodes nodes = new LocalNodes(directory, 2, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             nodes.start(1);
         }
         Path file = Files.writeString(
@@ -213,7 +214,7 @@ class ConnectionFailuresTest {
         TlsFiles own = TestCertificates.make(directory, "own", "EC");
         TlsFiles stranger = TestCertificates.make(directory, "stranger", "EC");
         String tls = "tls: {certificate: own.crt, key: own.key, ca: own.crt}\n";
-        try (LocalNodes nodes = new LocalNodes(directory, 1, tls)) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory, tls)) {
             nodes.start(1);
             assertThat(secure(nodes, own, "60s", "init").status()).isZero();
             assertThat(secure(nodes, own, "60s", "shards", "create", "orders").status())
@@ -242,7 +243,7 @@ class ConnectionFailuresTest {
     @Test
     void tlsToANodeWithoutItIsToldAsThat() throws Exception {
         TlsFiles own = TestCertificates.make(directory, "own", "EC");
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             nodes.start(1);
             CommandRun run = secure(nodes, own, "1h", "kv", "put", "orders", "k", "v");
             assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.UNAVAILABLE.status());
@@ -250,7 +251,7 @@ class ConnectionFailuresTest {
         }
     }
 
-    private static CommandRun secure(LocalNodes nodes, TlsFiles files, String timeout, String... command) {
+    private static CommandRun secure(LocalCluster nodes, TlsFiles files, String timeout, String... command) {
         List<String> args = new ArrayList<>(List.of(command));
         args.addAll(List.of("--server", nodes.address(1), "--timeout", timeout));
         args.addAll(List.of("--tls-ca", files.trusted().toString()));

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -24,11 +25,11 @@ class DataCommandsTest {
     @TempDir
     private static Path directory;
 
-    private static CommandCluster cluster;
+    private static LocalCluster cluster;
 
     @BeforeAll
     static void foundACluster() throws IOException {
-        cluster = new CommandCluster(directory, 3, "");
+        cluster = LocalCluster.withShards(directory, "");
     }
 
     @AfterAll
@@ -37,7 +38,7 @@ class DataCommandsTest {
     }
 
     private static CommandRun run(String... args) {
-        return cluster.run(args);
+        return cluster.command(args);
     }
 
     private static JsonNode json(ExitCode expected, String... args) throws IOException {
@@ -94,20 +95,19 @@ class DataCommandsTest {
 
     @Test
     void aConcernThatIsNotMetIsSaidAndHasItsOwnCode() throws IOException {
-        cluster.nodes().stop(3);
+        cluster.stop(3);
         try {
             for (String write : List.of(
                     "kv put orders waits v1", "kv cas orders waits --expect v1 --set v2", "kv delete orders waits")) {
-                CommandRun run = CommandRun.of((write + " --concern all --timeout 6s --json --server "
-                                + cluster.nodes().servers(3))
-                        .split(" "));
+                CommandRun run = CommandRun.of(
+                        (write + " --concern all --timeout 6s --json --server " + cluster.servers(3)).split(" "));
                 assertThat(run.status()).as("%s: %s", write, run).isEqualTo(ExitCode.PARTLY.status());
-                assertThat(CommandCluster.ONE_OBJECT.readTree(run.out()).path("missing"))
+                assertThat(LocalCluster.ONE_OBJECT.readTree(run.out()).path("missing"))
                         .singleElement()
                         .satisfies(voter -> assertThat(voter.asText()).startsWith("n3."));
             }
         } finally {
-            cluster.nodes().start(3);
+            cluster.start(3);
         }
     }
 

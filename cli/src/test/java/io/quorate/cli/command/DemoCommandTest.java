@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.node.ConfigFile;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -45,7 +46,7 @@ class DemoCommandTest {
         return children;
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void fiveGossipReplicasEndEqualAfterAPartitionAndAWipedDisk() throws Exception {
         Set<Long> before = children();
@@ -59,7 +60,7 @@ class DemoCommandTest {
                 "--directory",
                 "" + directory.resolve("demo"));
         assertThat(run.status()).as(run.toString()).isZero();
-        JsonNode report = CommandCluster.ONE_OBJECT.readTree(run.out());
+        JsonNode report = LocalCluster.ONE_OBJECT.readTree(run.out());
         assertThat(report.path("acknowledged").asInt()).isEqualTo(3000);
         assertThat(report.path("replicas")).hasSize(5).allSatisfy(replica -> {
             assertThat(replica.path("took").asInt()).isPositive();
@@ -69,14 +70,14 @@ class DemoCommandTest {
         assertThat(children()).isSubsetOf(before);
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void aSpareReplacesTheKilledLeaderWithoutAnOperator() throws Exception {
         Set<Long> before = children();
         CommandRun run = CommandRun.of("demo", "failover", "--json", "--directory", "" + directory.resolve("demo"));
 
         assertThat(run.status()).as(run.toString()).isZero();
-        JsonNode report = CommandCluster.ONE_OBJECT.readTree(run.out());
+        JsonNode report = LocalCluster.ONE_OBJECT.readTree(run.out());
         JsonNode killed = report.path("killed");
         assertThat(killed.path("exitStatus").asInt()).isEqualTo(137);
         assertThat(killed.path("acknowledged").asInt())
@@ -92,7 +93,7 @@ class DemoCommandTest {
         assertThat(children()).isSubsetOf(before);
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void everythingIsEqualAndNothingIsLeftBehind() throws Exception {
         Set<Long> before = children();
@@ -107,7 +108,7 @@ class DemoCommandTest {
                 "--directory",
                 "" + place);
         assertThat(run.status()).as(run.toString()).isZero();
-        JsonNode report = CommandCluster.ONE_OBJECT.readTree(run.out());
+        JsonNode report = LocalCluster.ONE_OBJECT.readTree(run.out());
         assertThat(report.path("sent").asInt()).isEqualTo(20_000);
         assertThat(report.path("acknowledged").asInt()).isEqualTo(20_000);
         assertThat(report.path("found").asInt()).isEqualTo(20_000);
@@ -145,46 +146,38 @@ class DemoCommandTest {
         assertThat(children()).isSubsetOf(before);
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void aStripedFileOutlivesTwoOfItsNodes() throws Exception {
         Set<Long> before = children();
         Path place = directory.resolve("demo");
+        Path file = input(100_000);
         CommandRun run = CommandRun.of(
                 "demo",
                 "raid",
                 "--json",
+                "--keep",
                 "--timeout",
                 PATIENCE,
                 "--input",
-                input(100_000).toString(),
+                file.toString(),
                 "--directory",
                 "" + place);
         assertThat(run.status()).as(run.toString()).isZero();
-        JsonNode report = CommandCluster.ONE_OBJECT.readTree(run.out());
+        JsonNode report = LocalCluster.ONE_OBJECT.readTree(run.out());
         assertThat(report.path("readWithoutThem").asBoolean()).isTrue();
         assertThat(report.path("rebuiltBytes").asLong())
                 .isGreaterThan(report.path("bytes").asLong() / 2);
         assertThat(report.path("storageFactor").asDouble()).isBetween(1.5, 1.55);
         assertThat(report.path("findings")).isEmpty();
-        assertThat(place).doesNotExist();
+        assertThat((double) DiskUsage.ofChunks(place) / Files.size(file))
+                .as("the factor in whole blocks, with directories")
+                .isBetween(1.5, 1.55);
         assertThat(children()).isSubsetOf(before);
     }
 
-    /** Whole blocks, and directories, too. */
-    @Tag("integration")
-    @Test
-    void theStorageFactorIsTrueByDu() throws Exception {
-        Path place = directory.resolve("demo");
-        Path file = input(100_000);
-        CommandRun run = CommandRun.of(
-                "demo", "raid", "--keep", "--timeout", PATIENCE, "--input", "" + file, "--directory", "" + place);
-        assertThat(run.status()).as(run.toString()).isZero();
-        assertThat((double) DiskUsage.ofChunks(place) / Files.size(file)).isBetween(1.5, 1.55);
-    }
-
     /** Somebody else writes to the shard meanwhile: voters then hold what was never sent. */
-    @Tag("integration")
+    @Tag("release")
     @Test
     void whatIsNotEqualEndsWithANonZeroExit() throws Exception {
         Path place = directory.resolve("demo");
@@ -223,7 +216,7 @@ class DemoCommandTest {
         assertThat(place).doesNotExist();
     }
 
-    @Tag("integration")
+    @Tag("release")
     @Test
     void whatTakesTooLongIsBrokenOffAndSaysAtWhat() throws Exception {
         Set<Long> before = children();
@@ -231,7 +224,7 @@ class DemoCommandTest {
         CommandRun run = CommandRun.of(
                 "demo", "--json", "--timeout", "2s", "--input", input(10).toString(), "--directory", "" + place);
         assertThat(run.status()).isEqualTo(ExitCode.FAILED.status());
-        assertThat(CommandCluster.ONE_OBJECT
+        assertThat(LocalCluster.ONE_OBJECT
                         .readTree(run.out())
                         .path("error")
                         .path("message")

@@ -69,7 +69,7 @@ class DevCommandTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void theClusterServesItsShardAndPageRestartsAKilledNodeAndLeavesNothing() throws Exception {
         Path directory = temp.resolve("a cluster");
         int port = firstOfFreePorts(6);

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWritten;
@@ -37,7 +38,7 @@ class DiskSpaceCommandTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
 
     private CommandRun run(String command) {
         return CommandRun.of((command + " --server " + nodes.servers(3)).split(" "));
@@ -56,7 +57,7 @@ class DiskSpaceCommandTest {
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new LocalNodes(directory, 3, "drain: 1s\n");
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1);
         nodes.start(2);
         nodes.start(3);

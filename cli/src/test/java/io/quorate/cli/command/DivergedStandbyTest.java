@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -115,7 +116,7 @@ class DivergedStandbyTest {
         return last;
     }
 
-    private static void awaitSent(String shard, LocalNodes from) {
+    private static void awaitSent(String shard, LocalCluster from) {
         TwoClusters.awaitAll("standby list " + shard + " --server " + from.address(1));
     }
 
@@ -140,7 +141,7 @@ class DivergedStandbyTest {
                 .toList();
         assertThat(Files.readAllLines(directory.resolve(shard)).stream().map(DivergedStandbyTest::keyIn))
                 .containsExactlyElementsOf(expected);
-        return CommandCluster.ONE_OBJECT.readTree(run.out());
+        return LocalCluster.ONE_OBJECT.readTree(run.out());
     }
 
     private static String keyIn(String line) {

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationState;
 import io.quorate.statemachine.node.EvacuationSteps;
@@ -34,9 +34,8 @@ class EvacuationCommandTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
     private String servers;
-    private NodeDaemon fifth;
 
     private CommandRun run(ExitCode expected, String command) {
         CommandRun run = CommandRun.of((command + " --timeout 60s --server " + servers).split(" "));
@@ -53,29 +52,28 @@ class EvacuationCommandTest {
         nodes.close();
     }
 
-    /** Starts a cluster with one shard of each engine, and returns its third node. */
-    private NodeDaemon startThreeNodes() throws IOException {
-        nodes = new LocalNodes(directory, 6, "drain: 1s\n");
+    /** Starts a cluster with one shard of each engine. */
+    private void startThreeNodes() throws IOException {
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1);
         nodes.start(2);
-        NodeDaemon third = nodes.start(3);
+        nodes.start(3);
         servers = nodes.servers(3);
         ok("init");
         for (String engine : ENGINES) {
             ok("shards create " + engine + " --consensus " + engine);
             ok("kv put " + engine + " apple 3 --concern all");
         }
-        return third;
     }
 
     @Test
     void aDeadNodeIsReplacedAndALiveOneDrained() throws IOException {
-        NodeDaemon third = startThreeNodes();
+        startThreeNodes();
         Path file = Files.writeString(directory.resolve("file"), "striped\n".repeat(10_000));
         ok("raid put raft file " + file + " --redundancy raid5:2+1");
 
         checkRefusals();
-        third.close();
+        nodes.stop(3);
         replaceTheThird();
         drainTheSecond();
 
@@ -90,9 +88,9 @@ class EvacuationCommandTest {
 
     @Test
     void aNodeThatReturnsWithItsOldReplicasIsStillRemoved() throws IOException {
-        NodeDaemon third = startThreeNodes();
+        startThreeNodes();
         nodes.start(4);
-        third.close();
+        nodes.stop(3);
         EvacuationSteps.Order order =
                 new EvacuationSteps.Order(new NodeId("n3"), Optional.of(nodes.address(4)), Set.of(), Set.of(), false);
         try (ClusterAdmin admin =
@@ -116,7 +114,7 @@ class EvacuationCommandTest {
 
     private void checkLeaderlessShard() throws IOException {
         ok("shards create lonely --nodes n5");
-        fifth.close();
+        nodes.stop(5);
         try (ClusterAdmin admin =
                 new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), Duration.ofSeconds(3), line -> {})) {
             assertThat(NodeEvacuation.of(admin, new NodeId("n6"))
@@ -154,7 +152,7 @@ class EvacuationCommandTest {
     }
 
     private void drainTheSecond() throws IOException {
-        fifth = nodes.start(5);
+        nodes.start(5);
         ok("nodes add " + nodes.address(5));
         ok("nodes zone n1 a");
         ok("nodes zone n5 a");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.ShardFact;
@@ -38,7 +39,7 @@ class FindingsTest {
 
     @Test
     void allViewsAgreeAndARefusedReplicaIsNotReady(@TempDir Path directory) throws Exception {
-        try (LocalNodes nodes = new LocalNodes(directory, 2, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             QuorateNode first = nodes.start(1, "http: " + http).node();
             QuorateNode second = nodes.start(2).node();
             run("init --voters 1 --server " + nodes.servers(2));
@@ -69,7 +70,7 @@ class FindingsTest {
         }
     }
 
-    private void awaitFindings(LocalNodes nodes, int exit, String... codes) {
+    private void awaitFindings(LocalCluster nodes, int exit, String... codes) {
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             CommandRun status = CommandRun.of("status", "--json", "--server", nodes.address(1));
             JsonNode findings = JSON.readTree(status.out()).get("findings");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -57,7 +58,7 @@ class GrowAndRestoreTest {
         int roundsBeforeFirst;
         try (BackupCluster old = new BackupCluster(directory.resolve("old"), 3);
                 QuorateClient client =
-                        QuorateClient.create(ClientConfig.of(old.address(1)).withTimeout(BackupCluster.TIMEOUT))) {
+                        QuorateClient.create(ClientConfig.of(old.address(1)).withTimeout(LocalCluster.TIMEOUT))) {
             fill(old, client);
             roundsBeforeFirst = growAndBackUpUnderLoad(old, client);
             old.run("raid put raft file " + file + " --redundancy raid5:4+1");
@@ -119,7 +120,7 @@ class GrowAndRestoreTest {
         }
     }
 
-    private int growAndBackUpUnderLoad(BackupCluster cluster, QuorateClient client) {
+    private int growAndBackUpUnderLoad(BackupCluster cluster, QuorateClient client) throws IOException {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try {
             load.scheduleWithFixedDelay(() -> writeRound(client), 0, 20, TimeUnit.MILLISECONDS);
@@ -131,11 +132,11 @@ class GrowAndRestoreTest {
             assertThat(cluster.run("shards list")).contains("old4", "old5");
             int rounds = acknowledgedRounds.get();
             cluster.run("backup create" + place);
-            await("the load continues").atMost(BackupCluster.TIMEOUT).until(() -> acknowledgedRounds.get() > rounds);
+            await("the load continues").atMost(LocalCluster.TIMEOUT).until(() -> acknowledgedRounds.get() > rounds);
             return rounds;
         } finally {
             load.shutdown();
-            await().atMost(BackupCluster.TIMEOUT).until(load::isTerminated);
+            await().atMost(LocalCluster.TIMEOUT).until(load::isTerminated);
         }
     }
 
@@ -164,7 +165,7 @@ class GrowAndRestoreTest {
         }
     }
 
-    private void restoreWithInterruptions(BackupCluster cluster) {
+    private void restoreWithInterruptions(BackupCluster cluster) throws IOException {
         String restore = "backup restore" + place;
         assertThat(isKilled(cluster, restore, line -> line.startsWith("loading shard paxos")))
                 .isTrue();
@@ -217,7 +218,7 @@ class GrowAndRestoreTest {
                 .contains("another cluster");
     }
 
-    private static void assertGossipGoesOn(BackupCluster cluster) {
+    private static void assertGossipGoesOn(BackupCluster cluster) throws IOException {
         cluster.run("crdt counter gossip visits --by 4");
         cluster.run("crdt set gossip tags --drop red --add blue");
         cluster.start(3);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.failover.handover.StandbySwitchover;
@@ -153,10 +154,8 @@ class HandOverTest {
 
     @Test
     void aSplitSurvivesInterruptionsAndASleepingNode() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 3, "drain: 1s\n")) {
-            for (int node = 1; node <= 3; node++) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
+            nodes.startAll(3);
             String servers = nodes.servers(3);
             run(servers, "init");
             run(
@@ -193,7 +192,7 @@ class HandOverTest {
         }
     }
 
-    private void interruptSplit(LocalNodes nodes, ClusterAdmin admin, KvClient old) throws IOException {
+    private void interruptSplit(LocalCluster nodes, ClusterAdmin admin, KvClient old) throws IOException {
         ShardSplit.Request request =
                 new ShardSplit.Request(List.of(), Optional.of("m"), Optional.of(directory.toString()), TIMEOUT);
         Consumer<Consumer<String>> split = progress -> new ShardSplit(admin, ORDERS, progress).run(request);
@@ -211,7 +210,7 @@ class HandOverTest {
         killAtEveryStep(split, () -> assertThat(isPrimary(admin, "orders")).isFalse());
     }
 
-    private static void checkExpiredOnlyIn(LocalNodes nodes, String half, String own, String other) {
+    private static void checkExpiredOnlyIn(LocalCluster nodes, String half, String own, String other) {
         await().atMost(TIMEOUT).until(() -> nodes.replicas(half).stream()
                 .allMatch(replica -> replica.shipping().timers().pending() == 0));
         assertThat(run(nodes.servers(3), "kv scan " + half + " --limit 100000")).doesNotContain(own, other);
@@ -220,7 +219,7 @@ class HandOverTest {
 
     @Test
     void aSplitCanBeAbortedUntilTheShardIsSealed() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+        try (LocalCluster nodes = LocalCluster.daemons(directory);
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             nodes.start(1);
             String node = nodes.address(1);
@@ -263,7 +262,7 @@ class HandOverTest {
     @Test
     void aSwitchoverSurvivesInterruptionsAndKeepsEveryProtection() throws IOException {
         try (TwoClusters two = new TwoClusters(directory, 1, "", "");
-                LocalNodes third = new LocalNodes(directory, 1, "")) {
+                LocalCluster third = LocalCluster.daemons(directory)) {
             String a = two.a.address(1);
             String b = two.b.address(1);
             protect(two, third);
@@ -301,7 +300,7 @@ class HandOverTest {
         }
     }
 
-    private void protect(TwoClusters two, LocalNodes third) throws IOException {
+    private void protect(TwoClusters two, LocalCluster third) throws IOException {
         two.found();
         third.start(1);
         String c = third.address(1);
@@ -361,7 +360,7 @@ class HandOverTest {
                 .run(new ShardSplit.Request(List.of(), Optional.empty(), Optional.empty(), TIMEOUT));
     }
 
-    private String startRouted(LocalNodes nodes) throws IOException {
+    private String startRouted(LocalCluster nodes) throws IOException {
         nodes.start(1);
         String node = nodes.address(1);
         run(node, "init");
@@ -372,7 +371,7 @@ class HandOverTest {
 
     @Test
     void aSplitCanBeAbortedBelowTheDiskReserve() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+        try (LocalCluster nodes = LocalCluster.daemons(directory);
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             String node = startRouted(nodes);
             kill(progress -> split(admin, progress), step -> step.startsWith("sending"));
@@ -388,7 +387,7 @@ class HandOverTest {
 
     @Test
     void anAbortNeverRemovesHalvesThatTakeWrites() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+        try (LocalCluster nodes = LocalCluster.daemons(directory);
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             String node = startRouted(nodes);
             Runnable beginAbort = () -> kill(
@@ -408,7 +407,7 @@ class HandOverTest {
         }
     }
 
-    private String startWithStandby(LocalNodes nodes) throws IOException {
+    private String startWithStandby(LocalCluster nodes) throws IOException {
         String node = startRouted(nodes);
         run(node, "standby create spare --replicas 1");
         run(node, "standby attach orders " + node + " --as spare");
@@ -417,7 +416,7 @@ class HandOverTest {
 
     @Test
     void anAbortJustBeforeTheDemotionLeavesThePrimaryWritable() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+        try (LocalCluster nodes = LocalCluster.daemons(directory);
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             String node = startWithStandby(nodes);
             StandbySwitchover aborted = new StandbySwitchover(
@@ -434,7 +433,7 @@ class HandOverTest {
 
     @Test
     void aStalledAbortDoesNotPromoteAPrimaryThatWasSwitchedOverSince() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+        try (LocalCluster nodes = LocalCluster.daemons(directory);
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             String node = startWithStandby(nodes);
             kill(

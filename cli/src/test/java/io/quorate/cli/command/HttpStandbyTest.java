@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShipSeal;
@@ -83,7 +84,7 @@ class HttpStandbyTest {
     }
 
     private static JsonNode slot(TwoClusters two) throws IOException {
-        return CommandCluster.ONE_OBJECT
+        return LocalCluster.ONE_OBJECT
                 .readTree(two.atA("slots list orders --json"))
                 .at("/slots/0");
     }
@@ -153,7 +154,7 @@ class HttpStandbyTest {
                 two.atA("standby attach orders " + proxy.address() + " --wait --max-bytes 9000000"
                         + " --compress lz4 --batch-entries 2 --batch-bytes 999 --linger 20ms");
                 assertThat(slot(two).toString()).contains("batch=2,999,20", "\"awaited\":true", "\"maxBytes\":9000000");
-                long put = CommandCluster.ONE_OBJECT
+                long put = LocalCluster.ONE_OBJECT
                         .readTree(two.atA("kv put orders k2 v2 --json"))
                         .path("lsn")
                         .asLong();

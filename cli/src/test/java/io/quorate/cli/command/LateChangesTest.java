@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.failover.handover.StandbySwitchover;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
@@ -57,7 +58,7 @@ class LateChangesTest {
 
     @Test
     void aLateChangeIsRefusedOrReported() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "");
+        try (LocalCluster nodes = LocalCluster.daemons(directory);
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             nodes.start(1);
             node = nodes.address(1);
@@ -72,7 +73,7 @@ class LateChangesTest {
         }
     }
 
-    private void checkAbortedSplit(LocalNodes nodes, ClusterAdmin admin) throws IOException {
+    private void checkAbortedSplit(LocalCluster nodes, ClusterAdmin admin) throws IOException {
         ClusterCalls calls = NodeModules.calls(admin);
         HandOverOps.Demotion demotion = demotionOfOrders(calls);
         killBeforeDemotion(progress -> new ShardSplit(admin, ORDERS, progress)

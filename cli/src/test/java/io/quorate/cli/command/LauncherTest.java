@@ -33,7 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs the real script in a copy of the source tree's outline, under a path with spaces. In place of Maven it finds a script
  * that puts a jar where the build would put it; the jar's class path is that of this test.
  */
-@Tag("integration")
+@Tag("release")
 class LauncherTest {
     @TempDir
     private Path temp;

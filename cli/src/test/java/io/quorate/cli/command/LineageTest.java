@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.ShardGuard;
@@ -12,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A Raft primary on node a and its Paxos standby on node b are moved, removed and restored, and must never both end up writable. */
 @Tag("integration")
 class LineageTest {
-    private final List<String> addresses = MovableNodes.freeAddresses(4);
+    private final List<String> addresses = LocalCluster.freeAddresses(4);
     private final String atA = " --server " + addresses.get(0);
     private final String atB = " --server " + addresses.get(1);
     private final String atC = " --server " + addresses.get(2);
@@ -30,12 +30,12 @@ class LineageTest {
     @TempDir
     private Path directory;
 
-    private MovableNodes nodes;
+    private LocalCluster nodes;
     private String restore;
 
     @BeforeEach
     void attachAStandby() throws IOException {
-        nodes = new MovableNodes(directory, Optional.empty());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
         restore = "backup restore " + directory.resolve("backups");
         start("a");
         start("b");
@@ -129,7 +129,7 @@ class LineageTest {
         nodes.run("kv put s second written" + atA);
         nodes.eventually("status" + atA);
         start("b");
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> standing("b").history().life() > 0
                         && standing("b").guard().isAbsent()
                         && nodes.replica("b", "s").orElseThrow().status().leads());
@@ -169,7 +169,7 @@ class LineageTest {
         start("a");
 
         for (String at : List.of(atA, atC)) {
-            await().atMost(MovableNodes.TIMEOUT)
+            await().atMost(LocalCluster.TIMEOUT)
                     .untilAsserted(() ->
                             assertThat(nodes.attempt("status" + at).out()).contains("two_sides", "also takes writes"));
         }
@@ -181,11 +181,11 @@ class LineageTest {
     void aSlotThatWasDroppedWithoutARecordStillDetachesItsStandby() throws IOException {
         AppendOutcome dropped = nodes.replica("a", "s")
                 .orElseThrow()
-                .changeSlot(SlotCommand.of(SlotCommand.Operation.DROP, "standby"), MovableNodes.TIMEOUT)
+                .changeSlot(SlotCommand.of(SlotCommand.Operation.DROP, "standby"), LocalCluster.TIMEOUT)
                 .join();
         assertThat(dropped).isInstanceOf(AppendOutcome.Committed.class);
 
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> Files.readString(directory.resolve("b/LINEAGE")).contains("DETACHED"));
         nodes.run("standby promote s --yes" + atB);
@@ -209,14 +209,14 @@ class LineageTest {
     }
 
     private void awaitFinding(String text, String action, String at) {
-        await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> assertThat(
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         nodes.attempt("status --json" + at).out())
                 .contains(text)
                 .containsPattern('"' + action.replace(" ", "\",\\s*\"") + '"'));
     }
 
     private void start(String node) throws IOException {
-        nodes.start(node, addresses.get(node.charAt(0) - 'a'), List.of());
+        nodes.startAt(node, addresses.get(node.charAt(0) - 'a'));
     }
 
     private FollowedLog.Standing standing(String node) {
@@ -224,6 +224,6 @@ class LineageTest {
     }
 
     private void awaitStandby(String node) {
-        await().atMost(MovableNodes.TIMEOUT).until(() -> standing(node).fork().isPresent());
+        await().atMost(LocalCluster.TIMEOUT).until(() -> standing(node).fork().isPresent());
     }
 }

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Listing;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -55,7 +56,7 @@ class ListingTest {
     @Test
     void aFailureAfterTheFirstRowClosesTheObject() throws IOException {
         assertThat(listing(true, "a").fail(NO_LEADER)).isEqualTo(ExitCode.UNAVAILABLE);
-        JsonNode object = CommandCluster.ONE_OBJECT.readTree(out.toString());
+        JsonNode object = LocalCluster.ONE_OBJECT.readTree(out.toString());
         assertThat(object.path("rows")).hasSize(1);
         assertThat(object.path("error").path("message").asText()).isEqualTo("no leader");
     }

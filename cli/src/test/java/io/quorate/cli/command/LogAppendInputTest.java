@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -27,13 +28,13 @@ class LogAppendInputTest {
     @TempDir
     private static Path directory;
 
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
 
     private final InputStream before = System.in;
 
     @BeforeAll
     static void foundACluster() throws IOException {
-        nodes = new LocalNodes(directory, 1, "drain: 1s\nlimits:\n  entrySize: 4KiB\n  queueEntries: 16\n");
+        nodes = LocalCluster.daemons(directory, "limits:\n  entrySize: 4KiB\n  queueEntries: 16\n");
         nodes.start(1);
         assertThat(run("init").status()).isZero();
     }
@@ -61,7 +62,7 @@ class LogAppendInputTest {
     }
 
     private static List<String> entries(String shard) throws IOException {
-        return CommandCluster.ONE_OBJECT
+        return LocalCluster.ONE_OBJECT
                 .readTree(run("log", "tail", shard, "--json").out())
                 .findValuesAsText("entry");
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.rejoin.RejoinListener;
@@ -40,20 +41,20 @@ import org.junit.jupiter.api.io.TempDir;
 class LostSuccessorTest {
     private static final ShardId SHARD = new ShardId("s");
 
-    private final List<String> addresses = MovableNodes.freeAddresses(2);
+    private final List<String> addresses = LocalCluster.freeAddresses(2);
     private final String atA = " --server " + addresses.get(0);
     private final String atB = " --server " + addresses.get(1);
 
     @TempDir
     private Path directory;
 
-    private MovableNodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
     private Path saved;
 
     @BeforeEach
     void replaceThePrimary() throws IOException {
-        nodes = new MovableNodes(directory, Optional.empty());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
         admin = new ClusterAdmin(addresses.subList(0, 1), Optional.empty(), Duration.ofSeconds(10), line -> {});
         saved = directory.resolve("saved");
         start("a");
@@ -72,7 +73,7 @@ class LostSuccessorTest {
         start("b");
         nodes.run("standby promote s --yes" + atB);
         start("a");
-        await().atMost(MovableNodes.TIMEOUT).until(() -> nodes.replica("a", "s")
+        await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.replica("a", "s")
                 .flatMap(replica -> replica.shipping().standing().fork())
                 .isPresent());
     }
@@ -84,14 +85,14 @@ class LostSuccessorTest {
     }
 
     private void start(String node) throws IOException {
-        nodes.start(node, addresses.get(node.charAt(0) - 'a'), List.of());
+        nodes.startAt(node, addresses.get(node.charAt(0) - 'a'));
     }
 
     private void ship(String key) {
         nodes.run("kv put s " + key + " acknowledged" + atA);
         HostedShard primary = nodes.replica("a", "s").orElseThrow();
         Lsn last = primary.status().applied();
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> primary.slots().get(0).slot().confirmed().compareTo(last) >= 0);
     }
 
@@ -142,7 +143,7 @@ class LostSuccessorTest {
 
         assertThat(nodes.attempt("status" + atA).out()).contains("successor is lost, run 'quorate standby promote'");
         nodes.run("standby promote s --yes" + atA);
-        await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> assertThat(
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         nodes.attempt("status --json" + atA).out())
                 .containsIgnoringWhitespaces("[\"slots\",\"drop\",\"s\",\"standby\"]"));
         nodes.run("slots drop s standby --yes" + atA);
@@ -220,7 +221,7 @@ class LostSuccessorTest {
     void theShardIsSetAsideIfItsSuccessorIsRemovedAfterTheEntriesWereSaved() {
         RejoinRequest request = prepare();
         nodes.run("shards remove s --yes" + atB);
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.attempt("status" + atA).out().contains("was removed since"));
 
         List<String> notes = new StandbyRejoin(admin, request, Memo.inMemory(), warning -> {})

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,10 +21,8 @@ class MembersCommandTest {
 
     @Test
     void nodesFindEachOtherAndSeeALeaveAndAReturnWithoutAMajority() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 3, "drain: 1s\n")) {
-            for (int node = 1; node <= 3; node++) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
+            nodes.startAll(3);
             CommandRun early = CommandRun.of("members", "--server", nodes.address(1), "--timeout", "10s");
             assertThat(early.status()).isNotZero();
             assertThat(early.err()).contains("quorate init");

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.subscribe.KvMirror;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ class MirrorCommandTest {
     }
 
     private static long lsn(String shard, String at) throws IOException {
-        return CommandCluster.ONE_OBJECT
+        return LocalCluster.ONE_OBJECT
                 .readTree(run("leader show " + shard + " --json" + at).out())
                 .path("appliedLsn")
                 .asLong();
@@ -38,7 +39,7 @@ class MirrorCommandTest {
 
     @Test
     void keysGoBothWaysOnceAndWhatCameFromTheOtherSideGoesNoFurther() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);

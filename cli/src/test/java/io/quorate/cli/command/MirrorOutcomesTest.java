@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
@@ -50,12 +51,12 @@ class MirrorOutcomesTest {
     @TempDir
     private static Path directory;
 
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
     private static String at;
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new LocalNodes(directory, 1, "");
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1);
         at = " --server " + nodes.address(1);
         run("init" + at);

@@ -6,15 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.node.ConfigFile;
-import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -25,7 +22,6 @@ import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -46,17 +42,17 @@ class MixedClustersTest {
     @TempDir
     private static Path directory;
 
-    private static LocalNodes a;
-    private static LocalNodes b;
+    private static LocalCluster a;
+    private static LocalCluster b;
     private static ClusterId idOfA;
     private static ClusterId idOfB;
 
     @BeforeAll
     static void start() throws IOException {
-        a = new LocalNodes(Files.createDirectory(directory.resolve("a")), 2, "drain: 1s\n");
+        a = LocalCluster.daemons(directory.resolve("a"));
         a.start(1);
         idOfA = bootstrap(a.address(1), "a");
-        b = new LocalNodes(Files.createDirectory(directory.resolve("b")), 1, "drain: 1s\n");
+        b = LocalCluster.daemons(directory.resolve("b"));
         b.start(1);
         idOfB = bootstrap(b.address(1), "b");
     }
@@ -74,13 +70,11 @@ class MixedClustersTest {
         b.close();
     }
 
-    private static NodeDaemon startStranger(String name, String address) throws IOException {
-        Path file = Files.writeString(
-                directory.resolve(name + ".yaml"),
-                "node: %1$s\nlisten: %2$s\ndataDirectory: %1$s\nmemory: 32MiB\ndrain: 1s\n".formatted(name, address));
-        NodeDaemon daemon = NodeDaemon.start(ConfigFile.read(file), ApplicationCatalog.of(List.of(KvApplication::new)));
+    private static LocalCluster startStranger(String name, String address) throws IOException {
+        LocalCluster stranger = LocalCluster.daemons(directory);
+        stranger.startAt(name, address);
         bootstrap(address, name);
-        return daemon;
+        return stranger;
     }
 
     private static ClientConfig config(String... seeds) {
@@ -157,7 +151,7 @@ class MixedClustersTest {
 
     @Test
     void clientsDoNotFollowTheirOnlyAddressIntoAnotherCluster() throws IOException {
-        try (LocalNodes first = new LocalNodes(Files.createDirectory(directory.resolve("c")), 1, "drain: 1s\n");
+        try (LocalCluster first = LocalCluster.daemons(directory.resolve("c"));
                 QuorateClient client = QuorateClient.create(config(first.address(1)));
                 ClusterAdmin admin = ClusterAdmin.of(first.address(1))) {
             first.start(1);
@@ -166,10 +160,10 @@ class MixedClustersTest {
             assertThat(admin.find(SHARD).cluster()).isEqualTo(id);
             first.stop(1);
 
-            try (NodeDaemon stranger = startStranger("d", first.address(1))) {
+            try (LocalCluster stranger = startStranger("d", first.address(1))) {
                 assertThatThrownBy(() -> who(client)).hasMessageContaining("not to cluster " + id);
                 assertWrongCluster(() -> admin.removeShard(SHARD));
-                assertThat(stranger.node().host().orElseThrow().find(SHARD)).isPresent();
+                assertThat(stranger.host("d").find(SHARD)).isPresent();
             }
         }
     }
@@ -180,7 +174,7 @@ class MixedClustersTest {
         run("peers add s " + a.address(2) + " --observer --server " + a.address(1));
         a.stop(2);
 
-        try (NodeDaemon stranger = startStranger("e", a.address(2))) {
+        try (LocalCluster stranger = startStranger("e", a.address(2))) {
             String server = " --server " + a.address(1);
             assertThat(CommandRun.of(("status" + server).split(" ")).out())
                     .contains(
@@ -188,7 +182,7 @@ class MixedClustersTest {
             assertThat(run("kv get s who" + server).out().strip()).isEqualTo("a");
 
             run("peers remove s n2" + server);
-            assertThat(stranger.node().host().orElseThrow().find(SHARD)).isPresent();
+            assertThat(stranger.host("e").find(SHARD)).isPresent();
         }
     }
 }

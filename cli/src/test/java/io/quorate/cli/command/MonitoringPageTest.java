@@ -4,6 +4,7 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -52,7 +53,7 @@ class MonitoringPageTest {
         Map<String, String> documented = typesByName(TABLE_ROW, Files.readString(PAGE));
         documented.remove("quorate_tls_expiry_seconds"); // these nodes have no TLS; TlsRenewalTest reads it
         List<Integer> httpPorts = FreePorts.pick(NODES);
-        try (LocalNodes nodes = new LocalNodes(directory, NODES, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             for (int node = 1; node <= NODES; node++) {
                 nodes.start(
                         node,

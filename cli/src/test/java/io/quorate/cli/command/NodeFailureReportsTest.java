@@ -4,7 +4,8 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.RunningNode;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.net.URI;
@@ -28,12 +29,12 @@ class NodeFailureReportsTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
     private String server;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new LocalNodes(directory, 5, "drain: 1s\n");
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1);
         server = " --server " + nodes.address(1);
         run("init" + server);
@@ -58,7 +59,7 @@ class NodeFailureReportsTest {
     void aRemovedNodeIsUnhealthyAlsoAfterARestart() throws Exception {
         int port = FreePorts.pick(1).get(0);
         String settings = "drain: 1s\nhttp: 127.0.0.1:" + port + "\n";
-        NodeDaemon daemon = nodes.start(2, settings);
+        RunningNode daemon = nodes.start(2, settings);
         run("nodes add " + nodes.address(2) + server);
         await().atMost(TIMEOUT).until(() -> daemon.node().host().isPresent());
         assertThat(health(port).statusCode()).isEqualTo(200);
@@ -78,7 +79,7 @@ class NodeFailureReportsTest {
 
     @Test
     void aShardThatCannotBeOpenedIsReportedWithTheSystemsReason() throws IOException {
-        NodeDaemon daemon = nodes.start(3);
+        RunningNode daemon = nodes.start(3);
         run("nodes add " + nodes.address(3) + server);
         await().atMost(TIMEOUT).until(() -> daemon.node().host().isPresent());
         Path shards = directory.resolve("n3").resolve("shards");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
-import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,14 +24,12 @@ class NodesCommandTest {
     @TempDir
     private static Path directory;
 
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
 
     @BeforeAll
     static void foundACluster() throws IOException {
-        nodes = new LocalNodes(directory, 4, "drain: 1s\n");
-        for (int node = 1; node <= 3; node++) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.daemons(directory);
+        nodes.startAll(3);
         assertThat(run("init").status()).isZero();
         assertThat(run("shards create orders").status()).isZero();
     }
@@ -65,11 +63,11 @@ class NodesCommandTest {
 
     @Test
     void aDeadNodeIsTakenOutOfItsShardsThenOfTheClusterAndAllIsWell() throws IOException {
-        NodeDaemon fourth = nodes.start(4);
+        nodes.start(4);
         run(ExitCode.OK, "peers add orders " + nodes.address(4));
         assertThat(node("n4").path("answers").asBoolean()).isTrue();
         assertThat(node("n1").path("shards")).extracting(JsonNode::asText).contains("meta", "orders");
-        fourth.close();
+        nodes.stop(4);
 
         assertThat(run(ExitCode.OK, "nodes list").out())
                 .contains("n1 ", "member of meta, orders", "does not answer; member of orders");

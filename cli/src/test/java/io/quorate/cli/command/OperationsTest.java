@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.JavaProcessSpec;
@@ -175,7 +176,7 @@ class OperationsTest {
     @Test
     void operatorsStartAndAbortThemUnderAccessRulesAndReadersSeeThem() throws IOException {
         TrialCredentials credentials = TrialCredentials.make(directory.resolve("tls"), "n1");
-        try (LocalNodes nodes = new LocalNodes(directory, 1, credentials.settings("n1"))) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory, credentials.settings("n1"))) {
             nodes.start(1);
             String node = nodes.address(1);
             String operator = " --server " + node + credentials.tokenOptions("operator");
@@ -214,7 +215,7 @@ class OperationsTest {
     }
 
     private void assertCallersHoldLocksWhileTheyLive(String node, TrialCredentials credentials) {
-        String nowhere = MovableNodes.freeAddresses(1).get(0);
+        String nowhere = LocalCluster.freeAddresses(1).get(0);
         SwitchoverOptions options = SwitchoverOptions.of(ORDERS, List.of(nowhere));
         Supplier<Submission> request = () -> Submission.of(SwitchoverOptions.KIND, options, false, TIMEOUT, false);
         try (ClusterAdmin admin = ClusterAdmin.of(credentials.certificate("operator"), node)) {
@@ -264,7 +265,7 @@ class OperationsTest {
 
     @Test
     void aStartingNodeAnswersForItsModulesOnceTheyAreAttached() throws IOException {
-        String address = MovableNodes.freeAddresses(1).get(0);
+        String address = LocalCluster.freeAddresses(1).get(0);
         NodeBuilder builder = QuorateNode.builder("n1", address, directory.resolve("n1"));
         Runnable attached = NodeModules.expectModules(builder);
         try (QuorateNode node = builder.start();
@@ -293,7 +294,7 @@ class OperationsTest {
 
     @Test
     void theCommandSplitsByItselfWhereNoNodeRunsOperations() throws IOException {
-        String address = MovableNodes.freeAddresses(1).get(0);
+        String address = LocalCluster.freeAddresses(1).get(0);
         QuorateNode node =
                 QuorateNode.builder("n1", address, directory.resolve("n1")).start();
         try (node) {

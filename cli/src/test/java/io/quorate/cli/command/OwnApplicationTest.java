@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.plugin.SampleJars;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,14 +27,14 @@ class OwnApplicationTest {
     @TempDir
     private static Path directory;
 
-    private static CommandCluster cluster;
+    private static LocalCluster cluster;
 
     @BeforeAll
     static void start() throws IOException {
         new SampleJars(directory).providing(directory.resolve("notes.jar"), "Notes");
-        cluster = new CommandCluster(directory, 4, WITHOUT_JAR + "applications: [notes.jar]\n");
-        cluster.nodes().start(4, WITHOUT_JAR);
-        run("nodes add " + cluster.nodes().address(4));
+        cluster = LocalCluster.withShards(directory, WITHOUT_JAR + "applications: [notes.jar]\n");
+        cluster.start(4, WITHOUT_JAR);
+        run("nodes add " + cluster.address(4));
         run("shards create memo --application notes --nodes n1,n2,n3");
     }
 
@@ -43,9 +44,7 @@ class OwnApplicationTest {
     }
 
     private static String run(String command) {
-        return CommandRun.run(command + " --server " + cluster.nodes().servers(3))
-                .out()
-                .strip();
+        return CommandRun.run(command + " --server " + cluster.servers(3)).out().strip();
     }
 
     private static void assertFails(ExitCode code, String message, String command) throws IOException {
@@ -86,10 +85,7 @@ class OwnApplicationTest {
     @Test
     void aNodeThatLacksTheApplicationDoesNotBecomeAMember() throws IOException {
         // The command registers the node first, so it cannot promise that nothing has changed.
-        assertFails(
-                ExitCode.FAILED,
-                "no application 'notes'",
-                "peers add memo " + cluster.nodes().address(4));
+        assertFails(ExitCode.FAILED, "no application 'notes'", "peers add memo " + cluster.address(4));
         assertThat(run("peers list memo") + run("shards list")).doesNotContain("n4");
     }
 
@@ -97,14 +93,14 @@ class OwnApplicationTest {
     void aNodeDoesNotStartWithoutTheJarAndKeepsItsData() throws IOException {
         run("shards create single --application notes --nodes n3");
         run("app append single kept");
-        cluster.nodes().stop(3);
+        cluster.stop(3);
         try {
-            assertThatThrownBy(() -> cluster.nodes().start(3, WITHOUT_JAR))
+            assertThatThrownBy(() -> cluster.start(3, WITHOUT_JAR))
                     .isInstanceOf(IOException.class)
                     .hasMessageStartingWith("shard ")
                     .hasMessageContainingAll("no application 'notes'", "'applications'");
         } finally {
-            cluster.nodes().start(3);
+            cluster.start(3);
         }
         assertThat(run("app query single last")).isEqualTo("kept");
     }
@@ -131,7 +127,7 @@ class OwnApplicationTest {
 
     @Test
     void theNodeCommandChecksTheJarsBeforeItTouchesTheDataDirectory() throws IOException {
-        String settings = "node: n9\nlisten: " + cluster.nodes().address(4) + "\ndataDirectory: n9\napplications: ";
+        String settings = "node: n9\nlisten: " + cluster.address(4) + "\ndataDirectory: n9\napplications: ";
         Path good = Files.writeString(directory.resolve("good.yaml"), settings + "[notes.jar]");
         Path bad = Files.writeString(directory.resolve("bad.yaml"), settings + "[gone.jar]");
 

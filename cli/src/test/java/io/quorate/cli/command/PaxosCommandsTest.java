@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +25,11 @@ class PaxosCommandsTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
 
     @Test
     void restoredAndSplitShardsKeepTheirEngineAndEveryWriteAcrossARestart() throws IOException {
-        try (LocalNodes cluster = new LocalNodes(directory, NODES, "drain: 1s\n")) {
+        try (LocalCluster cluster = LocalCluster.daemons(directory)) {
             nodes = cluster;
             startAll();
             run("init");
@@ -99,9 +100,7 @@ class PaxosCommandsTest {
     }
 
     private void startAll() throws IOException {
-        for (int node = 1; node <= NODES; node++) {
-            nodes.start(node);
-        }
+        nodes.startAll(NODES);
     }
 
     private void awaitCopies() {
@@ -122,6 +121,6 @@ class PaxosCommandsTest {
     }
 
     private static JsonNode json(String text) throws IOException {
-        return CommandCluster.ONE_OBJECT.readTree(text);
+        return LocalCluster.ONE_OBJECT.readTree(text);
     }
 }

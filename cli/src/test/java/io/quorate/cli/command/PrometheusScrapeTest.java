@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.monitoring.MonitoringFiles;
 import io.quorate.cli.monitoring.PrometheusProcess;
@@ -39,7 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real Prometheus scrapes a cluster over mutual TLS. Nodes n1 and n2 run in this JVM at the lean level. Node n3 is a process at the
  * default level, and the last test kills it.
  */
-@Tag("integration")
+@Tag("release")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class PrometheusScrapeTest {
     private static final Pattern SELECTOR = Pattern.compile("\\b(?:quorate|ratis|jvm|process)_\\w+(?:\\{[^}]*})?");
@@ -53,7 +54,7 @@ class PrometheusScrapeTest {
 
     private static List<String> targets;
     private static TlsFiles tls;
-    private static LocalNodes lean;
+    private static LocalCluster lean;
     private static NodeProcesses full;
     private static PrometheusProcess prometheus;
 
@@ -69,7 +70,7 @@ class PrometheusScrapeTest {
                 List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"),
                 settings(3) + "preset: many-shards\n");
         full.launch(3);
-        lean = new LocalNodes(directory, 2, "");
+        lean = LocalCluster.daemons(directory);
         lean.start(1, settings(1) + "metrics: lean\n");
         lean.start(2, settings(2) + "metrics: lean\n");
         full.awaitListening(3);

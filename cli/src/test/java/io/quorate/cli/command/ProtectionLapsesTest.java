@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -18,20 +18,20 @@ import org.junit.jupiter.api.io.TempDir;
 /** A primary on node a and its standby on node b go through changes that must not end their protection unnoticed. */
 @Tag("integration")
 class ProtectionLapsesTest {
-    private final List<String> addresses = MovableNodes.freeAddresses(3);
+    private final List<String> addresses = LocalCluster.freeAddresses(3);
     private final String atA = " --server " + addresses.get(0);
     private final String atB = " --server " + addresses.get(1);
 
     @TempDir
     private Path directory;
 
-    private MovableNodes nodes;
+    private LocalCluster nodes;
 
     @BeforeEach
     void attachAStandby() throws IOException {
-        nodes = new MovableNodes(directory, Optional.empty());
-        nodes.start("a", addresses.get(0), List.of());
-        nodes.start("b", addresses.get(1), List.of());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
+        nodes.startAt("a", addresses.get(0));
+        nodes.startAt("b", addresses.get(1));
         nodes.run("init --voters 1" + atA);
         nodes.run("init --voters 1" + atB);
         nodes.run("shards create s --replicas 1" + atA);
@@ -47,7 +47,7 @@ class ProtectionLapsesTest {
 
     @Test
     void aRecreatedStandbyIsNotPromotedBesideAPrimaryThatHoldsLeases() throws IOException {
-        nodes.start("c", addresses.get(2), List.of());
+        nodes.startAt("c", addresses.get(2));
         nodes.run("init --voters 1 --server " + addresses.get(2));
         nodes.run("shards create arbiter --replicas 1 --server " + addresses.get(2));
         String set = "standby arbiter set s " + addresses.get(2) + " --promote-after 10m" + atA;
@@ -69,7 +69,7 @@ class ProtectionLapsesTest {
 
     @Test
     void aStandbyThatPromotesItselfReportsAPossibleLoss() throws IOException {
-        nodes.start("c", addresses.get(2), List.of());
+        nodes.startAt("c", addresses.get(2));
         nodes.run("init --voters 1 --server " + addresses.get(2));
         nodes.run("shards create arbiter --replicas 1 --server " + addresses.get(2));
         nodes.run("standby arbiter set s " + addresses.get(2) + " --promote-after 5s" + atA);
@@ -87,19 +87,19 @@ class ProtectionLapsesTest {
     void eachSideReportsASilentPeerAfterItsOwnRestart() throws IOException {
         nodes.stop("a");
         nodes.stop("b");
-        nodes.start("b", addresses.get(1), List.of());
+        nodes.startAt("b", addresses.get(1));
         awaitDegraded("has not heard from its primary", atB);
 
         nodes.stop("b");
-        nodes.start("a", addresses.get(0), List.of());
+        nodes.startAt("a", addresses.get(0));
         awaitDegraded("receives nothing", atA);
 
-        nodes.start("b", addresses.get(1), List.of());
+        nodes.startAt("b", addresses.get(1));
         nodes.eventually("status" + atA);
         nodes.eventually("status" + atB);
         nodes.run("standby detach s --yes" + atA);
         nodes.stop("b");
-        nodes.start("b", addresses.get(1), List.of());
+        nodes.startAt("b", addresses.get(1));
         nodes.eventually("status" + atB);
     }
 
@@ -111,7 +111,7 @@ class ProtectionLapsesTest {
         ship("second", atA, atB);
 
         assertThat(nodes.attempt("standby demote s --yes" + atA).err()).contains("its archive at");
-        await().atMost(MovableNodes.TIMEOUT).until(() -> applied("a").equals(applied("b")));
+        await().atMost(LocalCluster.TIMEOUT).until(() -> applied("a").equals(applied("b")));
         assertThat(nodes.attempt("standby promote s --yes" + atB).err()).contains("its archive at");
         nodes.run("standby attach s " + addresses.get(0) + atB);
         ship("third", atB, atA);
@@ -126,15 +126,15 @@ class ProtectionLapsesTest {
 
     @Test
     void aPrimaryThatIsRecoveredAfterItsStandbyWasPromotedIsFencedAndRejoins() throws IOException {
-        nodes.start("c", addresses.get(2), List.of());
+        nodes.startAt("c", addresses.get(2));
         nodes.run("peers add s " + addresses.get(2) + atA);
         nodes.stop("b");
         nodes.run("kv put s unshipped acknowledged" + atA);
         nodes.stop("c");
         nodes.stop("a");
-        nodes.start("b", addresses.get(1), List.of());
+        nodes.startAt("b", addresses.get(1));
         nodes.run("standby promote s --yes" + atB);
-        nodes.start("a", addresses.get(0), List.of());
+        nodes.startAt("a", addresses.get(0));
 
         nodes.run("recover --lost c --yes" + atA);
 
@@ -157,7 +157,7 @@ class ProtectionLapsesTest {
     }
 
     private void awaitDegraded(String finding, String at) {
-        await().atMost(MovableNodes.TIMEOUT).untilAsserted(() -> {
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
             CommandRun status = nodes.attempt("status" + at);
             assertThat(status.out()).contains(finding);
             assertThat(status.status()).isEqualTo(ExitCode.PARTLY.status());

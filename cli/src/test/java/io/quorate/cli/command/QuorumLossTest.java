@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,8 +26,8 @@ class QuorumLossTest {
 
     @Test
     void aLiveVoterIsNotRemovedWhileAnotherIsDownAndTheDeadOneIs() throws IOException {
-        try (CommandCluster cluster = new CommandCluster(directory, 3, "")) {
-            cluster.nodes().stop(3);
+        try (LocalCluster cluster = LocalCluster.withShards(directory, "")) {
+            cluster.stop(3);
             Set<String> before = members(cluster);
             assertThat(before).hasSize(3);
             String leader = leader(cluster);
@@ -35,19 +36,19 @@ class QuorumLossTest {
                 assertThat(members(cluster)).as("nothing changed").isEqualTo(before);
                 assertThat(leader(cluster)).as("nor was leadership moved").isEqualTo(leader);
             }
-            assertThat(cluster.run("kv", "put", "orders", "still", "served").status())
+            assertThat(cluster.command("kv", "put", "orders", "still", "served").status())
                     .isZero();
 
-            CommandRun dead = cluster.run("peers", "remove", "orders", "n3");
+            CommandRun dead = cluster.command("peers", "remove", "orders", "n3");
             assertThat(dead.status()).as(dead.toString()).isZero();
             assertThat(members(cluster)).hasSize(2).noneMatch(peer -> peer.startsWith("n3."));
             cluster.assertFails(
                     ExitCode.NOT_FOUND, "n3 is no member of shard orders", "leader", "transfer", "orders", "n3");
-            assertThat(cluster.run("kv", "get", "orders", "still").out()).contains("served");
+            assertThat(cluster.command("kv", "get", "orders", "still").out()).contains("served");
         }
     }
 
-    private static Set<String> members(CommandCluster cluster) throws IOException {
+    private static Set<String> members(LocalCluster cluster) throws IOException {
         Set<String> members = new TreeSet<>();
         for (JsonNode peer :
                 cluster.json(ExitCode.OK, "peers", "list", "orders").path("peers")) {
@@ -56,7 +57,7 @@ class QuorumLossTest {
         return members;
     }
 
-    private static String leader(CommandCluster cluster) throws IOException {
+    private static String leader(LocalCluster cluster) throws IOException {
         return cluster.json(ExitCode.OK, "leader", "show", "orders")
                 .path("leader")
                 .asText()

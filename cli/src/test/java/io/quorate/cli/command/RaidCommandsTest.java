@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
@@ -42,13 +43,13 @@ class RaidCommandsTest {
     @TempDir
     private static Path directory;
 
-    private static CommandCluster cluster;
+    private static LocalCluster cluster;
     private static Path input;
     private static Path output;
 
     @BeforeAll
     static void writeAFile() throws IOException {
-        cluster = new CommandCluster(directory, 4, "drain: 1s\n");
+        cluster = LocalCluster.withShards(directory, "");
         byte[] content = new byte[3_000_001];
         new Random(5).nextBytes(content);
         input = Files.write(directory.resolve("input"), content);
@@ -72,7 +73,7 @@ class RaidCommandsTest {
     }
 
     private static String done(String command) {
-        CommandRun run = cluster.run(command.split(" "));
+        CommandRun run = cluster.command(command.split(" "));
         assertThat(run.status()).as("%s: %s", command, run).isZero();
         return run.out();
     }
@@ -108,12 +109,12 @@ class RaidCommandsTest {
     @Test
     @Order(1)
     void votersAndNodesThatAreTooFewForARedundancyAreSaid() throws IOException {
-        CommandRun run = cluster.run(("raid put orders wide " + input + " --redundancy raid1:3").split(" "));
+        CommandRun run = cluster.command(("raid put orders wide " + input + " --redundancy raid1:3").split(" "));
         assertThat(run.status()).as(run.toString()).isZero();
         assertThat(run.err())
                 .contains("warning: raid1:3 survives the loss of 2, shard orders's voters of 1: 5 voters are needed")
                 .contains("the metadata shard's voters of 1");
-        run = cluster.run(("raid put orders wide " + input + " --replace --redundancy raid5:2+1").split(" "));
+        run = cluster.command(("raid put orders wide " + input + " --replace --redundancy raid5:2+1").split(" "));
         assertThat(run.status()).as(run.toString()).isZero();
         assertThat(run.err()).doesNotContain("warning");
         json(ExitCode.OK, "delete orders wide --yes");
@@ -138,7 +139,7 @@ class RaidCommandsTest {
 
     /** In sum, of all members. */
     private static long measured(String name) {
-        return cluster.nodes().replicas("orders").stream()
+        return cluster.replicas("orders").stream()
                 .map(shard -> shard.metrics().getGauges().get("quorate.stripe." + name + ";shard=orders"))
                 .filter(Objects::nonNull)
                 .mapToLong(gauge -> ((Number) gauge.getValue()).longValue())
@@ -162,7 +163,7 @@ class RaidCommandsTest {
     @Test
     @Order(3)
     void aNodeThatIsGoneIsReadAroundAndReplaced() throws IOException {
-        cluster.nodes().stop(3);
+        cluster.stop(3);
         assertReadable();
         JsonNode status = json(ExitCode.PARTLY, "status orders");
         assertThat(status.path("files").path(0).path("silent").asInt()).isEqualTo(1);
@@ -174,20 +175,19 @@ class RaidCommandsTest {
                         .path(0)
                         .asText())
                 .contains("no node is left for the chunks that n3 has lost; raid5:2+1 needs 3 nodes");
-        cluster.nodes().start(4);
-        assertThat(cluster.run("nodes", "add", cluster.nodes().address(4)).out())
-                .startsWith("node n4 at ");
+        cluster.start(4);
+        assertThat(cluster.command("nodes", "add", cluster.address(4)).out()).startsWith("node n4 at ");
         JsonNode rebuilt = json(ExitCode.OK, "rebuild orders --without n3 --max-rate 100MiB");
         assertThat(rebuilt.path("places").asInt()).isEqualTo(1);
         assertThat(done("raid rebuild orders")).as("n3 holds nothing now").contains("nothing is lost");
         assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n4");
         assertReadable();
-        cluster.nodes().start(3);
+        cluster.start(3);
         assertThat(json(ExitCode.OK, "collect orders").path("freedBytes").asLong())
                 .as("what n3 had is of no use any more")
                 .isGreaterThan(1_500_000);
-        CommandRun slow = cluster.run("raid rebuild orders --without n2 --max-rate 500KiB".split(" "));
+        CommandRun slow = cluster.command("raid rebuild orders --without n2 --max-rate 500KiB".split(" "));
         assertThat(slow.status()).as("%s", slow).isZero();
         assertThat(slow.err()).containsPattern(" of 1\\.\\d+ MiB, \\d+ s left; at a/b");
         done("standby create copy --nodes n1"); // which is asked for its chunks, too
@@ -245,7 +245,7 @@ class RaidCommandsTest {
             String typed = line.substring("./quorate ".length())
                     .replace("backup.tar", input.toString())
                     .replace("restored.tar", output.toString());
-            CommandRun run = cluster.run(typed.split(" +"));
+            CommandRun run = cluster.command(typed.split(" +"));
             assertThat(run.status()).as(line + ": " + run).isZero();
         }
         assertThat(output).hasSameBinaryContentAs(input);
@@ -263,7 +263,7 @@ class RaidCommandsTest {
     void aTopologyChangesNothingOfAPolicyButItsRedundancy() throws IOException {
         done("raid tier events --redundancy raid1:2 --copies 1GiB --chunk 64KiB");
         done(applying("shards: {events: {voters: 3, redundancy: 'raid5:2+1'}}"));
-        try (ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().address(1));
+        try (ClusterAdmin admin = ClusterAdmin.of(cluster.address(1));
                 ClusterObjects objects = admin.objects(new ShardId("events"))) {
             assertThat(objects.store().survey().objects().tiering())
                     .contains(new TierPolicy(new StripeForm(Redundancy.parse("raid5:2+1"), 64 << 10), 1L << 30));
@@ -293,18 +293,16 @@ class RaidCommandsTest {
     @Test
     @Order(9)
     void aPrimaryWhosePlaceWasTakenKeepsItsFilesUntilTheyAreGivenUp() throws IOException {
-        String here = cluster.nodes().address(1);
+        String here = cluster.address(1);
         done(applying("{shards: {old: {voters: [n1]}}, routes: {keys: {hash: [old]}}}"));
         json(ExitCode.OK, "put old kept " + input + " --redundancy raid1:2");
         done("standby attach old " + here + " --as copy");
         TwoClusters.awaitAll("standby list old --server " + here);
         done("standby promote copy --yes");
-        await("it has heard of its successor").atMost(TwoClusters.PATIENCE).until(() -> cluster.nodes()
-                .replicas("old")
-                .get(0)
-                .shipping()
-                .standing()
-                .standby());
+        await("it has heard of its successor")
+                .atMost(TwoClusters.PATIENCE)
+                .until(() ->
+                        cluster.replicas("old").get(0).shipping().standing().standby());
 
         refused("kept. Save them", applying("routes: {keys: {hash: [copy]}}"));
         done("standby attach copy " + here + " --as old");
@@ -332,7 +330,7 @@ class RaidCommandsTest {
     private static HostedShard leader(String shard) {
         return await().atMost(TwoClusters.PATIENCE)
                 .until(
-                        () -> cluster.nodes().replicas(shard).stream()
+                        () -> cluster.replicas(shard).stream()
                                 .filter(replica -> replica.status().leads())
                                 .findAny(),
                         Optional::isPresent)
@@ -352,7 +350,7 @@ class RaidCommandsTest {
         awaitNoSnapshotUnderWay();
         refused("is a standby", "raid snapshot orders s --of events");
         fails(ExitCode.NOT_FOUND, "no shard 'none'", "snapshot orders s --of none");
-        try (ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().address(1));
+        try (ClusterAdmin admin = ClusterAdmin.of(cluster.address(1));
                 ClusterObjects objects = admin.objects(new ShardId("copy"));
                 ShardSnapshot state = new ShardSnapshot(admin, new ShardId("orders"))) {
             boolean first = leader("orders").status().self().node().value().equals("n1");
@@ -376,11 +374,11 @@ class RaidCommandsTest {
         assertThat(done("nodes list")).contains("chunks: spare; member of", "chunks: none; member of");
         assertThat(cluster.json(ExitCode.OK, "nodes", "list").findValuesAsText("chunks"))
                 .containsExactly("spare", "normal", "normal", "none");
-        cluster.nodes().stop(4); // and is not waited for
+        cluster.stop(4); // and is not waited for
         json(ExitCode.OK, "rebuild orders"); // the leader may have been first
         assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
-        cluster.nodes().start(4);
+        cluster.start(4);
         done("nodes chunks n4 normal");
         done("nodes chunks n1 normal");
     }
@@ -401,10 +399,10 @@ class RaidCommandsTest {
         cluster.assertFails(ExitCode.USAGE, "either --archive or --snapshot", "restore", "back");
         cluster.assertFails(ExitCode.USAGE, "of one entry", "restore back --snapshot copy:s --to-lsn 1".split(" "));
 
-        cluster.nodes().stop(4);
-        cluster.nodes().stop(3);
+        cluster.stop(4);
+        cluster.stop(3);
         assertThat(done("restore back --snapshot copy:s --nodes n1,n2")).contains("up to entry " + taken.path("lsn"));
-        assertThat(cluster.nodes().replicas("back"))
+        assertThat(cluster.replicas("back"))
                 .extracting(replica -> replica.digest().join().sha256())
                 .containsExactly(before.sha256(), before.sha256());
         done("kv put back k0 new");

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
@@ -109,12 +110,12 @@ class RaidTierTest {
 
     @Test
     void logThatIsHeldBackMovesToStripesAndIsReadThere() throws Exception {
-        try (CommandCluster cluster = new CommandCluster(directory, 3, "drain: 1s\n");
-                ClusterAdmin admin = ClusterAdmin.of(cluster.nodes().servers(3).split(","))) {
+        try (LocalCluster cluster = LocalCluster.withShards(directory, "");
+                ClusterAdmin admin = ClusterAdmin.of(cluster.servers(3).split(","))) {
             JsonNode created = cluster.json(ExitCode.OK, "slots", "create", "events", "reader");
             Lsn first = new Lsn(created.path("lsn").asLong() + 1);
             try (QuorateClient client = QuorateClient.create(
-                    ClientConfig.of(cluster.nodes().servers(3).split(",")).withTimeout(PATIENCE))) {
+                    ClientConfig.of(cluster.servers(3).split(",")).withTimeout(PATIENCE))) {
                 append(client.shard(EVENTS));
             }
             cluster.json(ExitCode.OK, "raid", "tier", "events", "--redundancy", "raid5:2+1", "--copies", "0B");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.statemachine.node.ClusterAdmin;
 import java.io.IOException;
@@ -27,7 +28,7 @@ class RebalanceCommandTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
 
     private CommandRun run(ExitCode expected, String command) {
         CommandRun run = CommandRun.of((command + " --timeout 60s --server " + nodes.address(1)).split(" "));
@@ -51,7 +52,7 @@ class RebalanceCommandTest {
 
     @Test
     void aRebalanceOutlivesItsCommandAndItsPlannerAndFailoverContinuesIt() throws IOException {
-        nodes = new LocalNodes(directory, 4, "drain: 1s\n");
+        nodes = LocalCluster.daemons(directory).withRealPeriods();
         nodes.start(1);
         ok("init --voters 1");
         for (String engine : ENGINES) {
@@ -85,7 +86,7 @@ class RebalanceCommandTest {
     @Test
     @Tag("chaos")
     void theSourceOfOneMoveAndTheTargetOfAnotherStopAndReturn() throws IOException {
-        nodes = new LocalNodes(directory, 4, "drain: 1s\n");
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1);
         ok("init --voters 1");
         ok("failover spare on n1");

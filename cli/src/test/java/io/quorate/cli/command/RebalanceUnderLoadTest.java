@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -41,7 +42,7 @@ class RebalanceUnderLoadTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
 
     private CommandRun run(String command) {
         return CommandRun.of((command + " --server " + nodes.servers(3)).split(" "));
@@ -60,10 +61,8 @@ class RebalanceUnderLoadTest {
 
     @Test
     void everyWriteSucceedsAndIsKept() throws IOException {
-        nodes = new LocalNodes(directory, 5, "drain: 1s\n");
-        for (int node = 1; node <= 5; node++) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.daemons(directory);
+        nodes.startAll(5);
         ok("init");
         SHARDS.forEach(shard -> ok("shards create " + shard + " --consensus " + shard.split("-")[0]));
         ok("nodes add " + nodes.address(4));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.host.HostedShard;
 import java.io.IOException;
@@ -23,11 +24,11 @@ class RecoverCommandTest {
     @TempDir
     private Path directory;
 
-    private CommandCluster cluster;
+    private LocalCluster cluster;
 
     @Test
     void anOperatorRecoversTwiceAndKeepsKeysAndStripedFiles() throws IOException {
-        try (CommandCluster started = new CommandCluster(directory, 4, "drain: 1s\n")) {
+        try (LocalCluster started = LocalCluster.withShards(directory, "")) {
             cluster = started;
             Path input = Files.writeString(directory.resolve("input"), "striped".repeat(1000));
             ok("raid put orders file " + input + " --redundancy raid1:3");
@@ -42,9 +43,10 @@ class RecoverCommandTest {
                             "the slots [reader] are invalidated",
                             "shard orders is recovered up to lsn");
             assertThat(ok("slots list orders").out()).containsIgnoringCase("invalidated");
-            assertThat(cluster.run("log", "tail", "orders", "--slot", "reader").err())
+            assertThat(cluster.command("log", "tail", "orders", "--slot", "reader")
+                            .err())
                     .containsIgnoringCase("invalidated");
-            assertThatThrownBy(() -> cluster.nodes().start(2)).hasMessageContaining("declared lost");
+            assertThatThrownBy(() -> cluster.start(2)).hasMessageContaining("declared lost");
             ok("slots drop orders reader --yes");
             assertANewArchiveRestores();
             assertASecondRecoveryWorks();
@@ -56,9 +58,9 @@ class RecoverCommandTest {
     }
 
     private void assertRefusalsWhileNodesAreLost() throws IOException {
-        cluster.nodes().stop(3);
+        cluster.stop(3);
         cluster.assertFails(ExitCode.REFUSED, "node n2 is not lost", "recover", "--lost", "n2,n3", "--yes");
-        cluster.nodes().stop(2);
+        cluster.stop(2);
         cluster.assertFails(ExitCode.REFUSED, "no answer from [n3.", "recover", "--lost", "n2", "--yes");
         cluster.assertFails(ExitCode.NOT_FOUND, "know no node n9", "recover", "--lost", "n2,n3,n9", "--yes");
         cluster.assertFails(ExitCode.USAGE, "repeat with --yes", "recover", "--lost", "n2,n3");
@@ -66,15 +68,9 @@ class RecoverCommandTest {
                         .findValuesAsText("treatment"))
                 .containsExactly("REBUILD", "REBUILD", "REBUILD");
         assertThat(directory.resolve("n1/shards/RECOVERY")).doesNotExist();
-        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(CommandRun.of(
-                                "leader",
-                                "show",
-                                "orders",
-                                "--server",
-                                cluster.nodes().address(1),
-                                "--timeout",
-                                "500ms")
-                        .err())
+        Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(
+                        CommandRun.of("leader", "show", "orders", "--server", cluster.address(1), "--timeout", "500ms")
+                                .err())
                 .contains("quorate recover", "NO_LEADER"));
     }
 
@@ -91,19 +87,19 @@ class RecoverCommandTest {
 
     /** This time the metadata keeps its majority. */
     private void assertASecondRecoveryWorks() throws IOException {
-        cluster.nodes().start(4);
-        ok("peers add orders " + cluster.nodes().address(4));
+        cluster.start(4);
+        ok("peers add orders " + cluster.address(4));
         ok("kv put orders late kept-too");
-        cluster.nodes().stop(4);
+        cluster.stop(4);
         JsonNode result = cluster.json(ExitCode.OK, "recover", "--lost", "n4", "--yes");
         assertThat(result.findValuesAsText("treatment")).containsExactly("NONE", "NONE", "NONE", "REBUILD");
         assertThat(result.findValuesAsText("generation")).endsWith("2000001");
         assertThat(ok("kv scan orders").out()).contains("early", "kept-too");
-        HostedShard orders = cluster.nodes().replicas("orders").get(0);
+        HostedShard orders = cluster.replicas("orders").get(0);
         assertThat(orders.shipping().standing().history().life())
                 .as("timelines")
                 .isEqualTo(3);
-        assertThat(new MetadataShard(cluster.nodes().replicas("meta").get(0)).groups())
+        assertThat(new MetadataShard(cluster.replicas("meta").get(0)).groups())
                 .as("what the sweep spares")
                 .anyMatch(group -> Files.isDirectory(directory.resolve("n1/chunks/" + group)));
         ok("slots drop orders archive --yes");
@@ -117,6 +113,6 @@ class RecoverCommandTest {
     }
 
     private CommandRun ok(String line) {
-        return CommandRun.run(line + " --server " + cluster.nodes().address(1));
+        return CommandRun.run(line + " --server " + cluster.address(1));
     }
 }

@@ -4,6 +4,7 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.FilterWriter;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -31,7 +32,7 @@ class RemovedSlotTest {
     @Test
     @Timeout(120)
     void logTailPrintsNothingOfAnotherShardOfThatName() throws IOException {
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "")) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The command that restores an archive names the one for backups when it is pointed at those. It calls no node before. */
 class RestoreFromBackupsTest {
     private static String refusal(Path place) {
-        String unused = MovableNodes.freeAddresses(1).get(0);
+        String unused = LocalCluster.freeAddresses(1).get(0);
         CommandRun run = CommandRun.of("restore", "orders", "--archive", place.toString(), "--server", unused);
         assertThat(run.status()).as("%s", run).isEqualTo(ExitCode.NOT_FOUND.status());
         return run.err();

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.archive.s3.S3Access;
 import io.quorate.archive.s3.S3ArchiveStore;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.node.ArchiveKey;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.failover.backup.Backups;
@@ -107,7 +108,7 @@ class S3ArchiveTest {
     void aShardIsArchivedVerifiedAndRestoredAndAnObjectThatIsGoneIsNamed() throws IOException {
         ArchiveStore store = store("orders");
         String there = " s3://bucket/orders --s3-endpoint " + endpoint;
-        try (LocalNodes nodes = new LocalNodes(directory, 1, "s3:\n  endpoint: " + endpoint)) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory, "s3:\n  endpoint: " + endpoint)) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);
@@ -119,7 +120,7 @@ class S3ArchiveTest {
                 run("kv put orders k late" + at);
                 return !store.list("state/").isEmpty();
             });
-            long last = CommandCluster.ONE_OBJECT
+            long last = LocalCluster.ONE_OBJECT
                     .readTree(run("kv put orders last yes --json" + at).out())
                     .path("lsn")
                     .asLong();
@@ -167,7 +168,7 @@ class S3ArchiveTest {
         String there = " s3://bucket/hourly/a --s3-endpoint " + endpoint + " --key " + key;
         ArchiveStore store = store("hourly/a");
         String settings = "archiveKey: key\nbackupPlaces: [s3://bucket/hourly]\ns3:\n  endpoint: " + endpoint;
-        try (LocalNodes nodes = new LocalNodes(home, 1, settings)) {
+        try (LocalCluster nodes = LocalCluster.daemons(home, settings)) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);
@@ -198,8 +199,7 @@ class S3ArchiveTest {
 
     @Test
     void aPrefixStaysAsTypedAndWhatEarlierReleasesWroteIsFound() throws IOException {
-        try (LocalNodes nodes =
-                new LocalNodes(Files.createDirectory(directory.resolve("typed")), 1, "s3:\n  endpoint: " + endpoint)) {
+        try (LocalCluster nodes = LocalCluster.daemons(directory.resolve("typed"), "s3:\n  endpoint: " + endpoint)) {
             nodes.start(1);
             String at = " --server " + nodes.address(1);
             run("init" + at);

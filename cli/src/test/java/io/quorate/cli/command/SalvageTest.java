@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
@@ -27,16 +28,16 @@ import org.junit.jupiter.api.io.TempDir;
 class SalvageTest {
     private static final List<String> ENGINES = List.of("raft", "paxos", "gossip");
 
-    private final List<String> addresses = MovableNodes.freeAddresses(3);
+    private final List<String> addresses = LocalCluster.freeAddresses(3);
 
     @TempDir
     private Path directory;
 
-    private MovableNodes nodes;
+    private LocalCluster nodes;
 
     @BeforeEach
     void createNodes() throws IOException {
-        nodes = new MovableNodes(directory, Optional.empty());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
     }
 
     @AfterEach
@@ -46,7 +47,7 @@ class SalvageTest {
 
     @Test
     void writesOfALostMajorityThatRanAloneAreReportedUntilTheyAreDiscarded() throws IOException {
-        nodes.restartAll(addresses, List.of());
+        nodes.restartAt(addresses, "");
         nodes.run("init --server " + String.join(",", addresses));
         for (String engine : List.of("raft", "paxos")) {
             nodes.run("shards create " + engine + " --consensus " + engine);
@@ -64,7 +65,7 @@ class SalvageTest {
         nodes.stop("n3");
 
         start(1);
-        await().atMost(MovableNodes.TIMEOUT).until(() -> ids("").size() == 2);
+        await().atMost(LocalCluster.TIMEOUT).until(() -> ids("").size() == 2);
         assertThatThrownBy(() -> start(3)).hasMessageContaining("quorate salvage");
 
         assertThat(ids("")).hasSize(4);
@@ -133,7 +134,7 @@ class SalvageTest {
         assertThat(directory.resolve("n1/shards/s.aside")).hasContent("a test");
         start(1);
         assertThat(nodes.replica("n1", "s")).isEmpty();
-        await().atMost(MovableNodes.TIMEOUT).until(() -> ids("").size() == 1);
+        await().atMost(LocalCluster.TIMEOUT).until(() -> ids("").size() == 1);
         assertThat(read(ids("").get(0), "")).contains("kept");
     }
 
@@ -157,7 +158,7 @@ class SalvageTest {
     }
 
     private void start(int node) throws IOException {
-        nodes.start("n" + node, addresses.get(node - 1), List.of());
+        nodes.startAt("n" + node, addresses.get(node - 1));
     }
 
     private List<String> ids(String source) throws IOException {

@@ -3,7 +3,8 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.node.NodeDaemon;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.RunningNode;
 import io.quorate.statemachine.cluster.bootstrap.NodeClaim;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
@@ -30,18 +31,18 @@ class SecondClusterTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
     private String lists;
     private String atFirst;
     private String atOthers;
 
     @BeforeEach
     void growAndWipe() throws IOException {
-        nodes = new LocalNodes(directory, 3, "drain: 1ms\n");
+        nodes = LocalCluster.daemons(directory, "drain: 1ms\n");
         lists = "drain: 1ms\nbootstrap: {peers: ['" + nodes.address(1) + "'], shards: [{name: s}]}\n";
         atFirst = " --server " + nodes.address(1);
         atOthers = " --server " + nodes.address(2) + "," + nodes.address(3);
-        nodes.start(1, lists).node().awaitFormed(MovableNodes.TIMEOUT);
+        nodes.start(1, lists).node().awaitFormed(LocalCluster.TIMEOUT);
         CommandRun.run("kv put s old kept" + atFirst);
         for (int node = 2; node <= 3; node++) {
             nodes.start(node);
@@ -60,13 +61,13 @@ class SecondClusterTest {
     @Test
     void aSecondClusterStopsAtFirstContactKeepsItsWritesAndReturnsByRepair() throws IOException {
         nodes.stopAll();
-        NodeDaemon second = nodes.start(1, lists);
-        second.node().awaitFormed(MovableNodes.TIMEOUT);
+        RunningNode second = nodes.start(1, lists);
+        second.node().awaitFormed(LocalCluster.TIMEOUT);
         CommandRun.run("kv put s stray acknowledged" + atFirst);
 
         nodes.start(2);
         nodes.start(3);
-        await().atMost(MovableNodes.TIMEOUT).until(() -> NodeModules.awaitsRestart(second.node()));
+        await().atMost(LocalCluster.TIMEOUT).until(() -> NodeModules.awaitsRestart(second.node()));
         assertThat(second.server().isReady()).isFalse();
         assertThat(second.node().problem()).get().asString().contains("belongs to the older cluster");
 
@@ -87,7 +88,7 @@ class SecondClusterTest {
     @Test
     void aClusterThatAnOperatorCreatesAtTheAddressIsLeftAlone() throws IOException {
         nodes.stopAll();
-        NodeDaemon other = nodes.start(1);
+        RunningNode other = nodes.start(1);
         CommandRun.run("init --voters 1" + atFirst);
         nodes.stop(1);
         QuorateNode node = nodes.start(1, lists).node();
@@ -98,7 +99,7 @@ class SecondClusterTest {
                 true);
 
         try (AdminClient claimant = new AdminClient(Optional.empty())) {
-            NodeOps.Hello answer = claimant.call(nodes.address(1), NodeClaim.CLAIM, claim, MovableNodes.TIMEOUT);
+            NodeOps.Hello answer = claimant.call(nodes.address(1), NodeClaim.CLAIM, claim, LocalCluster.TIMEOUT);
             assertThat(answer.cluster()).isEqualTo(other.node().identity().cluster());
         }
         assertThat(node.problem()).isEmpty();

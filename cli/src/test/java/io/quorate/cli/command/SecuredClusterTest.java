@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
@@ -51,7 +52,7 @@ class SecuredClusterTest {
     private static Path directory;
 
     private static TrialCredentials credentials;
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
     private static AccessControl second;
 
     @BeforeAll
@@ -61,7 +62,7 @@ class SecuredClusterTest {
         AUDIT.setLevel(Level.INFO);
         credentials = TrialCredentials.make(directory.resolve("tls"), "n1,n2,n3,n4,n5");
         credentials.setPolicy(policyOf("n1, n2, n3"));
-        nodes = new LocalNodes(directory, 5, "");
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1, credentials.settings("n1"));
         second = nodes.start(2, credentials.settings("n2")).node().access();
         nodes.start(3, credentials.settings("n3").replace("accessFile", "# accessFile"));

@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.ClientConfig;
@@ -103,7 +104,7 @@ class SecuredFramesTest {
     @BeforeAll
     static void start() throws Exception {
         credentials = TrialCredentials.make(directory.resolve("tls"), "n1,n2,n3");
-        try (LocalNodes ports = new LocalNodes(directory, 3, "")) {
+        try (LocalCluster ports = LocalCluster.daemons(directory)) {
             IntStream.rangeClosed(1, 3).mapToObj(ports::address).forEach(ADDRESSES::add);
         }
         for (String address : ADDRESSES) {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
@@ -62,7 +63,7 @@ class ShardRolesTest {
     private static Path directory;
 
     private static TrialCredentials credentials;
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
     private static QuorateNode node;
     private static String http;
 
@@ -80,7 +81,7 @@ class ShardRolesTest {
         String key = "shippingKey: "
                 + Files.writeString(
                         directory.resolve("key"), AccessToken.generate().sha256());
-        nodes = new LocalNodes(directory, 2, "");
+        nodes = LocalCluster.daemons(directory);
         http = "127.0.0.1:" + FreePorts.pick(1).get(0);
         node = nodes.start(1, credentials.settings("n1") + key + "\nhttp: " + http)
                 .node();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.ship.HttpShipping;
 import java.io.IOException;
@@ -33,7 +34,7 @@ class SlowStandbyTest {
     }
 
     private static JsonNode standbys(TwoClusters two) throws IOException {
-        return CommandCluster.ONE_OBJECT
+        return LocalCluster.ONE_OBJECT
                 .readTree(two.atA("standby list orders --json"))
                 .path("standbys");
     }

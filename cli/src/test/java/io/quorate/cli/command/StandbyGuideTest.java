@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.EntryKind;
@@ -62,8 +63,8 @@ class StandbyGuideTest {
     @Test
     void whatOnlyTheOldPrimaryHasIsSavedAndCountedBeforeItRejoins() throws IOException {
         try (TwoClusters two = new TwoClusters(directory, 1, "", "")) {
-            LocalNodes a = two.a;
-            LocalNodes b = two.b;
+            LocalCluster a = two.a;
+            LocalCluster b = two.b;
             two.found();
             two.createOrders("log");
             two.atA("standby attach orders " + b.address(1));
@@ -124,9 +125,9 @@ class StandbyGuideTest {
 
     @Test
     void aSecondClusterTakesOverAsItSays() throws IOException {
-        try (TwoClusters two = new TwoClusters(directory, 3, "drain: 1s\n", "drain: 1s\n")) {
+        try (TwoClusters two = new TwoClusters(directory, 3, "", "")) {
             two.found();
-            LocalNodes b = two.b;
+            LocalCluster b = two.b;
             String atA = two.a.servers(3);
             String atB = b.servers(3);
             run("shards create orders --server " + atA);
@@ -146,9 +147,7 @@ class StandbyGuideTest {
             run(block(2, atB, atA).get(0));
             put(atA, "k4", "v4");
             assertThat(get(atA, "k3")).isEqualTo("v3");
-            for (int node = 1; node <= 3; node++) {
-                b.start(node);
-            }
+            b.startAll(3);
             awaitFork(atB);
             List<String> back = block(3, atB, atA);
             CommandRun rejoined = CommandRun.of((back.get(0) + " --timeout 60s").split(" +"));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.NextStep;
@@ -42,7 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Former primaries on the nodes a1 to a4 have each acknowledged a write that their successors on node b lack. */
 @Tag("integration")
 class StandbyRejoinTest {
-    private static final List<String> ADDRESSES = MovableNodes.freeAddresses(5);
+    private static final List<String> ADDRESSES = LocalCluster.freeAddresses(5);
     private static final List<String> SHARDS =
             List.of("raft", "paxos", "blocked", "witnessed", "delayed", "replaced", "promoted");
     private static final String AT_A = " --server " + ADDRESSES.get(0);
@@ -51,7 +52,7 @@ class StandbyRejoinTest {
     @TempDir
     private static Path directory;
 
-    private static MovableNodes nodes;
+    private static LocalCluster nodes;
     private static ClusterAdmin admin;
 
     /** Confirms by running an action. */
@@ -70,9 +71,9 @@ class StandbyRejoinTest {
 
     @BeforeAll
     static void diverge() throws IOException {
-        nodes = new MovableNodes(directory, Optional.empty());
+        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
         startA();
-        nodes.start("b", ADDRESSES.get(4), List.of());
+        nodes.startAt("b", ADDRESSES.get(4));
         nodes.run("init --voters 1 --server " + String.join(",", ADDRESSES.subList(0, 4)));
         nodes.run("init --voters 1" + AT_B);
         for (String shard : SHARDS) {
@@ -91,17 +92,17 @@ class StandbyRejoinTest {
         nodes.stop("b");
         SHARDS.forEach(shard -> nodes.run("kv put " + shard + " unshipped acknowledged" + AT_A));
         nodes.close();
-        nodes.start("b", ADDRESSES.get(4), List.of());
+        nodes.startAt("b", ADDRESSES.get(4));
         SHARDS.forEach(shard -> nodes.run("standby promote " + shard + " --yes" + AT_B));
         startA();
         admin = ClusterAdmin.of(ADDRESSES.get(0));
-        await().atMost(MovableNodes.TIMEOUT).until(() -> SHARDS.stream()
+        await().atMost(LocalCluster.TIMEOUT).until(() -> SHARDS.stream()
                 .allMatch(shard -> leader(shard).fork().isPresent()));
     }
 
     private static void startA() throws IOException {
         for (int i = 0; i < 4; i++) {
-            nodes.start("a" + (i + 1), ADDRESSES.get(i), List.of());
+            nodes.startAt("a" + (i + 1), ADDRESSES.get(i));
         }
     }
 
@@ -140,7 +141,7 @@ class StandbyRejoinTest {
 
     /** Waits until a new instance would change something. */
     private static NextStep.Act<Result> nextAct(StandbyRejoin rejoin) {
-        return (NextStep.Act<Result>) await().atMost(MovableNodes.TIMEOUT)
+        return (NextStep.Act<Result>) await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> rejoin.next(0), step -> !(step instanceof NextStep.Wait));
     }
 
@@ -178,10 +179,10 @@ class StandbyRejoinTest {
                     .isInstanceOf(AdminException.class);
         }
         nodes.stop("a1");
-        nodes.start("a1", ADDRESSES.get(0), List.of());
-        nodes.start("a3", ADDRESSES.get(2), List.of());
+        nodes.startAt("a1", ADDRESSES.get(0));
+        nodes.startAt("a3", ADDRESSES.get(2));
 
-        await().atMost(MovableNodes.TIMEOUT).until(() -> admin.typed().shards().stream()
+        await().atMost(LocalCluster.TIMEOUT).until(() -> admin.typed().shards().stream()
                 .noneMatch(shard -> shard.descriptor().shard().value().equals("blocked")));
         String unfinished = status();
 
@@ -225,12 +226,12 @@ class StandbyRejoinTest {
         CommandRun first = nodes.attempt(rejoin("delayed") + " --timeout 3s");
         String id = nodes.run(rejoin("delayed") + " --detach").split(" ")[1];
         CommandRun abort = nodes.attempt("operations abort " + id + AT_A);
-        nodes.start("a3", ADDRESSES.get(2), List.of());
+        nodes.startAt("a3", ADDRESSES.get(2));
 
         assertThat(first.status()).as("%s", first).isEqualTo(ExitCode.INDETERMINATE.status());
         assertThat(first.err()).contains(id + " continues in the cluster");
         assertThat(abort.err()).contains("cannot be undone");
-        await().atMost(MovableNodes.TIMEOUT)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> OperationsAdmin.of(admin).get(id).hasEnded());
         assertThat(OperationsAdmin.of(admin)
                         .await(id, line -> {})
@@ -267,7 +268,7 @@ class StandbyRejoinTest {
                 .hasMessageContaining("took entries while");
         OperationClient operations = new OperationClient(admin);
         OperationStatus late = operations.awaitEnd(
-                operations.submit(Submission.of(RejoinOptions.KIND, confirmed, false, MovableNodes.TIMEOUT, false)),
+                operations.submit(Submission.of(RejoinOptions.KIND, confirmed, false, LocalCluster.TIMEOUT, false)),
                 line -> {});
         assertThat(late.problem().orElseThrow().message()).contains("took entries while");
         assertThat(late.problem().orElseThrow().changed()).isFalse();

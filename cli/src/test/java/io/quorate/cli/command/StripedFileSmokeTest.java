@@ -3,6 +3,7 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ class StripedFileSmokeTest {
         new Random(5).nextBytes(content);
         Path input = Files.write(directory.resolve("input"), content);
         Path output = directory.resolve("output");
-        try (CommandCluster cluster = new CommandCluster(directory, 3, "drain: 1s\n")) {
+        try (LocalCluster cluster = LocalCluster.withShards(directory, "")) {
             cluster.json(
                     ExitCode.OK,
                     "raid",
@@ -30,7 +31,7 @@ class StripedFileSmokeTest {
                     "raid5:2+1",
                     "--chunk",
                     "64KiB");
-            cluster.nodes().stop(3);
+            cluster.stop(3);
 
             cluster.json(ExitCode.OK, "raid", "get", "orders", "file", "--save", output.toString());
 

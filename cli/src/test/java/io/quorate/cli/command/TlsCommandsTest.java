@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.tls.TestCertificates;
 import io.quorate.statemachine.raft.TlsFiles;
 import java.nio.file.Files;
@@ -68,10 +69,8 @@ class TlsCommandsTest {
     @Test
     void everyCommandWorksWithMutualTls() throws Exception {
         String settings = "drain: 1s\ntls: {certificate: own.crt, key: own.key, ca: own.crt}\n";
-        try (LocalNodes nodes = new LocalNodes(directory, 4, settings)) {
-            for (int node = 1; node <= 4; node++) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.daemons(directory, settings)) {
+            nodes.startAll(4);
             int port = Integer.parseInt(nodes.address(1).split(":")[1]);
             assertThat(TestCertificates.speaks(port, own, "TLSv1.2"))
                     .as("before it is part of a cluster")
@@ -121,10 +120,8 @@ class TlsCommandsTest {
     @Test
     void withoutMutualTheAuthorityIsEnoughAndPlainTextIsNot() throws Exception {
         String settings = "drain: 1s\ntls: {certificate: own.crt, key: own.key, ca: own.crt, mutual: false}\n";
-        try (LocalNodes nodes = new LocalNodes(directory, 3, settings)) {
-            for (int node = 1; node <= 3; node++) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.daemons(directory, settings)) {
+            nodes.startAll(3);
             assertThatAllSucceed(
                     withoutCertificate(),
                     nodes.servers(3),

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvEntry;
@@ -45,7 +46,7 @@ class TopologyGuideTest {
     @TempDir
     private Path directory;
 
-    private LocalNodes nodes;
+    private LocalCluster nodes;
 
     private static List<String> blocks(String language) throws IOException {
         List<String> blocks = new ArrayList<>();
@@ -99,10 +100,8 @@ class TopologyGuideTest {
 
     @BeforeEach
     void foundACluster() throws IOException {
-        nodes = new LocalNodes(directory, 3, "drain: 1s\n");
-        for (int node = 1; node <= 3; node++) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.daemons(directory);
+        nodes.startAll(3);
         done("init");
     }
 

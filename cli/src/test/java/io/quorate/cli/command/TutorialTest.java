@@ -37,7 +37,7 @@ class TutorialTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void itsCommandsPrintWhatItShows(@TempDir Path directory) throws IOException {
         try (TutorialTerminal terminal = new TutorialTerminal(directory)) {
             follow(terminal, "## 1. Create the project");

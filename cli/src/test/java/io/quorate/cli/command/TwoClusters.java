@@ -4,6 +4,7 @@ import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -15,8 +16,8 @@ final class TwoClusters implements AutoCloseable {
     static final Duration PATIENCE = Duration.ofSeconds(120);
     static final byte[] KEY = "0123456789abcdef0123456789abcdef".getBytes(StandardCharsets.US_ASCII);
 
-    final LocalNodes a;
-    final LocalNodes b;
+    final LocalCluster a;
+    final LocalCluster b;
     private final int nodes;
     private String options = "";
 
@@ -24,17 +25,15 @@ final class TwoClusters implements AutoCloseable {
     TwoClusters(Path directory, int nodes, String settingsOfA, String settingsOfB) throws IOException {
         Files.write(directory.resolve("key"), KEY);
         this.nodes = nodes;
-        this.a = new LocalNodes(Files.createDirectory(directory.resolve("a")), nodes, settingsOfA);
-        this.b = new LocalNodes(Files.createDirectory(directory.resolve("b")), nodes, settingsOfB);
+        this.a = LocalCluster.daemons(Files.createDirectory(directory.resolve("a")), settingsOfA);
+        this.b = LocalCluster.daemons(Files.createDirectory(directory.resolve("b")), settingsOfB);
     }
 
     /** Starts all nodes, and makes the two clusters of them. */
     void found(String... optionsOfEachCommand) throws IOException {
         options = " " + String.join(" ", optionsOfEachCommand);
-        for (int node = 1; node <= nodes; node++) {
-            a.start(node);
-            b.start(node);
-        }
+        a.startAll(nodes);
+        b.startAll(nodes);
         atA("init");
         atB("init");
     }
@@ -55,14 +54,14 @@ final class TwoClusters implements AutoCloseable {
         return at(b, command);
     }
 
-    private String at(LocalNodes cluster, String command) {
+    private String at(LocalCluster cluster, String command) {
         return run(command + " --server " + cluster.servers(nodes) + options)
                 .out()
                 .strip();
     }
 
     /** Until all standbys of a cluster's primary have everything. */
-    void awaitSentBy(LocalNodes cluster) {
+    void awaitSentBy(LocalCluster cluster) {
         awaitAll("standby list orders --server " + cluster.servers(nodes) + options);
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.StandardOutput;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.ShardId;
@@ -34,11 +35,11 @@ class UserTextTest {
     @TempDir
     private static Path directory;
 
-    private static LocalNodes nodes;
+    private static LocalCluster nodes;
 
     @BeforeAll
     static void startNode() throws IOException {
-        nodes = new LocalNodes(directory, 1, "drain: 1s\n");
+        nodes = LocalCluster.daemons(directory);
         nodes.start(1);
         piped("init");
         piped("shards", "create", "s");
@@ -191,10 +192,7 @@ class UserTextTest {
         }
         CommandRun scan = inCLocale("kv scan s --prefix large --json");
         assertThat(scan.status()).as(scan.err()).isZero();
-        assertThat(CommandCluster.ONE_OBJECT
-                        .readTree(scan.out())
-                        .path("entries")
-                        .size())
+        assertThat(LocalCluster.ONE_OBJECT.readTree(scan.out()).path("entries").size())
                 .isEqualTo(100);
     }
 }

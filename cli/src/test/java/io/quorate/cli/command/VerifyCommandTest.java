@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,9 +17,9 @@ import org.junit.jupiter.api.io.TempDir;
 class VerifyCommandTest {
     @Test
     void itSucceedsOnlyIfEveryReplicaWasComparedAndIsEqual(@TempDir Path directory) throws IOException {
-        List<String> addresses = MovableNodes.freeAddresses(3);
-        try (MovableNodes nodes = new MovableNodes(directory, Optional.empty())) {
-            nodes.restartAll(addresses, List.of());
+        List<String> addresses = LocalCluster.freeAddresses(3);
+        try (LocalCluster nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode()) {
+            nodes.restartAt(addresses, "");
             nodes.run("init --server " + String.join(",", addresses));
             nodes.run("shards create s");
             nodes.eventually("kv put s k v --concern all");

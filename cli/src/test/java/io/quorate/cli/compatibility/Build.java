@@ -6,21 +6,30 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
+import java.lang.reflect.Method;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import javax.tools.ToolProvider;
 
-/** A build of Quorate, whose classes run in processes of their own. */
+/** A build of Quorate. Its nodes and clients run in processes of their own, and its commands in this JVM. */
 record Build(String name, String classPath) {
     static final String MAIN = "io.quorate.cli.command.Main";
 
     /** With a dot and a commit appended, names a source tree in which that release has been built. */
     private static final String PROPERTY = "quorate.release";
+
+    /** The classes of each other build, by its class path. Starting a JVM for each command would double the tests' time. */
+    private static final Map<String, ClassLoader> LOADERS = new ConcurrentHashMap<>();
 
     static Build current() {
         return new Build("current", System.getProperty("java.class.path"));
@@ -68,14 +77,41 @@ record Build(String name, String classPath) {
     }
 
     /** Runs a command that must succeed, and returns its answer. */
-    JsonNode run(String line, Path directory) throws IOException, InterruptedException {
-        CommandReply answer = equals(current())
-                ? CommandReply.of(line, directory)
-                : finish(java(MAIN, CommandReply.arguments(line, directory)), directory);
+    JsonNode run(String line, Path directory) throws IOException {
+        CommandReply answer = equals(current()) ? CommandReply.of(line, directory) : runIsolated(line, directory);
         assertThat(answer.status())
                 .as("'%s' of the %s build: %s", line, name, answer)
                 .isZero();
         return answer.json();
+    }
+
+    private CommandReply runIsolated(String line, Path directory) throws IOException {
+        ClassLoader loader = LOADERS.computeIfAbsent(classPath, Build::isolated);
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(loader);
+        try {
+            Method parts =
+                    loader.loadClass(CommandReply.class.getName()).getDeclaredMethod("parts", String.class, Path.class);
+            parts.setAccessible(true);
+            String[] reply = (String[]) parts.invoke(null, line, directory);
+            return new CommandReply(Integer.parseInt(reply[0]), reply[1], reply[2]);
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("the " + name + " build cannot run '" + line + "'", e);
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
+    }
+
+    private static ClassLoader isolated(String classPath) {
+        List<URL> entries = new ArrayList<>();
+        for (String entry : classPath.split(File.pathSeparator)) {
+            try {
+                entries.add(Path.of(entry).toUri().toURL());
+            } catch (MalformedURLException e) {
+                throw new IllegalArgumentException("the class path has the entry " + entry, e);
+            }
+        }
+        return new URLClassLoader(entries.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
     }
 
     private List<String> java(String mainClass, String... args) {

@@ -9,6 +9,7 @@ import static io.quorate.cli.command.support.ExitCode.UNAVAILABLE;
 import static io.quorate.cli.command.support.ExitCode.USAGE;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -58,8 +59,8 @@ final class ClusterScenario {
         ClusterScenario scenario = new ClusterScenario(directory);
         scenario.writeFiles();
         scenario.withoutCluster();
-        try (RunningNodes nodes = new RunningNodes(directory)) {
-            nodes.start(List.of("n1", "n2", "n3", "n4"));
+        try (LocalCluster nodes = LocalCluster.ofFiles(directory)) {
+            nodes.startAll(List.of("n1", "n2", "n3", "n4"));
             scenario.bootstrap();
             scenario.keys();
             scenario.logAndSlots();
@@ -227,7 +228,7 @@ final class ClusterScenario {
         cli.run("leader balance" + at);
     }
 
-    private void members(RunningNodes nodes) {
+    private void members(LocalCluster nodes) throws IOException {
         cli.run("nodes add " + address(4) + at);
         cli.run("nodes zone n4 west/b" + at);
         cli.run("nodes chunks n4 none" + at);

@@ -25,6 +25,12 @@ record CommandReply(int status, String out, String err) {
         return new CommandReply(status, out.toString(), err.toString());
     }
 
+    /** Runs a command for a caller with another class loader, and returns the status, the output and the errors. */
+    static String[] parts(String line, Path directory) {
+        CommandReply reply = of(line, directory);
+        return new String[] {Integer.toString(reply.status()), reply.out(), reply.err()};
+    }
+
     /** Splits a line at its spaces, replaces {@code @} by the directory, and adds a timeout that suits a busy machine. */
     static String[] arguments(String line, Path directory) {
         String timeout = line.contains("--server") && !line.contains("--timeout") ? " --timeout 60s" : "";

@@ -2,6 +2,7 @@ package io.quorate.cli.compatibility;
 
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -31,7 +32,7 @@ final class DataFixture implements AutoCloseable {
     private static final int LOCK_PORT = 7430;
 
     private final ServerSocket lock;
-    private final RunningNodes nodes = new RunningNodes(ROOT);
+    private final LocalCluster nodes = LocalCluster.ofFiles(ROOT);
 
     /** Waits until no other process has a fixture open. */
     DataFixture() {
@@ -61,7 +62,7 @@ final class DataFixture implements AutoCloseable {
                 }
             }
         }
-        nodes.start(names);
+        nodes.startAll(names);
     }
 
     /** A node refuses a copied directory, which it recognises by the inode number in the first line of this file. */

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs programs on the class paths that Maven gives to users whose projects change Quorate's libraries or merge its jars. */
-@Tag("integration")
+@Tag("release")
 class ForeignClassPathsTest {
     private static final Path RESOURCES = UserProgram.SOURCES.resolve("services/resources");
     private static final List<String> ALL_SERVICES_WORK = List.of(

@@ -3,6 +3,7 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.command.support.ExitCode.OK;
 import static io.quorate.cli.command.support.ExitCode.PARTLY;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,8 +34,8 @@ final class LevelTenScenario {
     static Snapshot take(Path directory) throws IOException {
         LevelTenScenario scenario = new LevelTenScenario(directory);
         scenario.writeFiles();
-        try (RunningNodes nodes = new RunningNodes(directory)) {
-            nodes.start(NODES);
+        try (LocalCluster nodes = LocalCluster.ofFiles(directory)) {
+            nodes.startAll(NODES);
             scenario.operations();
             scenario.schedule();
             scenario.losses(nodes);
@@ -88,7 +89,7 @@ final class LevelTenScenario {
         cli.run("backup schedule --remove" + at);
     }
 
-    private void losses(RunningNodes nodes) {
+    private void losses(LocalCluster nodes) throws IOException {
         cli.run("shards create carts --consensus gossip --nodes n1,n2" + at);
         nodes.stop("n2");
         CommandReply.of("peers remove carts n2" + at, directory);

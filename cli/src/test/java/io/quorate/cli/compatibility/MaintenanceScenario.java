@@ -3,6 +3,7 @@ package io.quorate.cli.compatibility;
 import static io.quorate.cli.command.support.ExitCode.OK;
 import static io.quorate.cli.command.support.ExitCode.PARTLY;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,8 +34,8 @@ final class MaintenanceScenario {
     static Snapshot take(Path directory) throws IOException {
         MaintenanceScenario scenario = new MaintenanceScenario(directory);
         scenario.writeFiles();
-        try (RunningNodes nodes = new RunningNodes(directory)) {
-            nodes.start(NODES);
+        try (LocalCluster nodes = LocalCluster.ofFiles(directory)) {
+            nodes.startAll(NODES);
             scenario.data();
             scenario.backups();
             scenario.handOvers();
@@ -101,10 +102,10 @@ final class MaintenanceScenario {
     }
 
     /** A damaged gossip replica stays set aside after its repair. */
-    private void repair(RunningNodes nodes) throws IOException {
+    private void repair(LocalCluster nodes) throws IOException {
         nodes.stop("n3");
         Files.writeString(directory.resolve("n3/shards/carts.shard"), "damaged");
-        nodes.start(List.of("n3"));
+        nodes.startAll(List.of("n3"));
         cli.until(OK, "repair --dry-run" + at, answer -> !answer.path("repairs").isEmpty());
         cli.until(PARTLY, "status" + at, answer -> answer.findValue("damaged") != null);
         cli.run("repair" + at);

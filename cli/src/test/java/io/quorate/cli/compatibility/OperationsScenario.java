@@ -4,6 +4,7 @@ import static io.quorate.cli.command.support.ExitCode.OK;
 import static io.quorate.cli.command.support.ExitCode.REFUSED;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
@@ -45,8 +46,9 @@ final class OperationsScenario {
     static Snapshot take(Path directory) throws IOException, InterruptedException {
         OperationsScenario scenario = new OperationsScenario(directory);
         scenario.writeFiles();
-        try (RunningNodes nodes = new RunningNodes(directory)) {
-            nodes.start(NODES, ApplicationCatalog.builtIn().with(Echo::new));
+        try (LocalCluster nodes =
+                LocalCluster.ofFiles(directory, ApplicationCatalog.builtIn().with(Echo::new))) {
+            nodes.startAll(NODES);
             scenario.bootstrap();
             scenario.gossip();
             scenario.application();
@@ -179,13 +181,14 @@ final class OperationsScenario {
         new HttpScenario(snapshot, http(5)).switchOver("promote");
     }
 
-    private void replaceAndRecover(RunningNodes nodes) {
+    private void replaceAndRecover(LocalCluster nodes) throws IOException {
         cli.run("nodes add " + address(4) + at);
         cli.run("nodes drain n3 --dry-run" + at);
         cli.run("nodes replace n3 " + address(4) + " --dry-run" + at);
         cli.run("nodes replace n3 " + address(4) + at);
         cli.run(REFUSED, "recover --lost n2,n4 --dry-run" + at);
-        List.of("n2", "n4").forEach(nodes::stop);
+        nodes.stop("n2");
+        nodes.stop("n4");
         cli.until(OK, "recover --lost n2,n4 --dry-run" + at, answer -> true);
         cli.run("recover --lost n2,n4 --yes" + at);
     }

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compiles a program against each release, and requires the same results from its class files on that release and on this build. */
-@Tag("integration")
+@Tag("release")
 class ReleaseProgramsTest {
     /** Results that a later release changed. Each needs a note in docs/upgrading.md. */
     private static final Map<String, String> DOCUMENTED_CHANGES = Map.of(

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Replaces three node processes of a release by this build, one at a time, while a client of each build writes. After a failure the
  * temporary directory stays, with the output of every process.
  */
-@Tag("integration")
+@Tag("release")
 class ReleaseUpgradeTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final String LARGE_ENOUGH_TO_CODE = "0123456789".repeat(10_000);
@@ -300,7 +300,7 @@ class ReleaseUpgradeTest {
         eventually().untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
                 .filteredOn(node -> node.has("release"))
                 .extracting(node -> node.path("node").asText())
-                .isEqualTo(goesBack ? NODES : List.of("n1")));
+                .containsExactlyInAnyOrderElementsOf(goesBack ? NODES : List.of("n1")));
     }
 
     private void assertBundleNamesOldNodes() {

@@ -3,6 +3,7 @@ package io.quorate.cli.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
 import java.nio.file.FileSystem;
@@ -32,7 +33,7 @@ class ReleasedBackupsTest {
     private final List<String> addresses = FreePorts.pick(NODES.size()).stream()
             .map(port -> "127.0.0.1:" + port)
             .toList();
-    private RunningNodes nodes;
+    private LocalCluster nodes;
 
     @TempDir
     private Path directory;
@@ -45,13 +46,13 @@ class ReleasedBackupsTest {
                     "{node: %1$s, listen: '%2$s', dataDirectory: %1$s, memory: 32MiB, drain: 1ms}"
                             .formatted(NODES.get(i), addresses.get(i)));
         }
-        nodes = new RunningNodes(directory);
-        nodes.start(NODES);
+        nodes = LocalCluster.ofFiles(directory);
+        nodes.startAll(NODES);
         run("init --voters 1");
     }
 
     @AfterEach
-    void stopCluster() {
+    void stopCluster() throws IOException {
         nodes.close();
     }
 

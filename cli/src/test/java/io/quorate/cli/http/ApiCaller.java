@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -17,6 +18,12 @@ import java.util.Map;
 
 /** Calls one node over HTTP, and checks every answer against the OpenAPI document. Relative paths start at {@code /api/v1/}. */
 record ApiCaller(HttpClient client, String origin, OpenApiDocument document, Map<String, String> headers) {
+    /** Returns a caller of a node's HTTP server. */
+    static ApiCaller of(LocalCluster cluster, String node) {
+        return new ApiCaller(
+                HttpClient.newHttpClient(), "http://" + cluster.httpAddress(node), new OpenApiDocument(), Map.of());
+    }
+
     record Exchange(HttpResponse<byte[]> response) {
         int status() {
             return response.statusCode();

@@ -45,8 +45,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client from openapi-generator, and watchers, on three node processes. The integration profile puts the generator into the build directory. */
-@Tag("integration")
+/** A client from openapi-generator, and watchers, on three node processes. The release profile puts the generator into the build directory. */
+@Tag("release")
 class GeneratedClientTest {
     private static final Path TOOLS = Path.of("target/openapi").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofSeconds(90);

@@ -2,9 +2,9 @@ package io.quorate.cli.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.cli.command.Main;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.NodeStarter;
 import io.quorate.cli.http.ApiCaller.Exchange;
-import io.quorate.cli.process.FreePorts;
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.api.ClusterApi;
@@ -19,11 +19,8 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ApplyResult;
@@ -61,8 +58,8 @@ class HttpApiTest {
     private static final String KEYS = "shards/orders/keys/";
     private static final String ON_THREE = "'nodes':['n1','n2','n3']";
     private static final OpenApiDocument DOCUMENT = new OpenApiDocument();
-    private static final List<QuorateServer> SERVERS = new ArrayList<>();
-    private static final List<String> ADDRESSES = new ArrayList<>();
+    private static LocalCluster nodes;
+
     private static final List<ApiCaller> NODES = new ArrayList<>();
 
     private static final CompletableFuture<Void> RELEASED = new CompletableFuture<>();
@@ -96,27 +93,21 @@ class HttpApiTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        List<Integer> ports = FreePorts.pick(8);
+        nodes = new LocalCluster(directory, NodeStarter.servers(node -> QuorateServer.builder(
+                                node.applications(ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new))))
+                        .failover()
+                        .backups(BackupSettings.directories(List.of(directory.resolve("backups"))))))
+                .withHttp()
+                .askingFirstNode();
+        nodes.startAll(4);
         HttpClient client = HttpClient.newHttpClient();
-        for (int i = 0; i < 4; i++) {
-            String name = "n" + (i + 1);
-            String http = "127.0.0.1:" + ports.get(4 + i);
-            ADDRESSES.add("127.0.0.1:" + ports.get(i));
-            NodeBuilder node = QuorateNode.builder(name, ADDRESSES.get(i), directory.resolve(name))
-                    .memory(RocksDbMemory.local())
-                    .applications(ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new)));
-            SERVERS.add(QuorateServer.builder(node)
-                    .http(http)
-                    .failover()
-                    .backups(BackupSettings.directories(List.of(directory.resolve("backups"))))
-                    .drainTimeout(Duration.ofMillis(1))
-                    .start());
-            NODES.add(new ApiCaller(client, "http://" + http, DOCUMENT, Map.of()));
+        for (String name : nodes.running().keySet()) {
+            NODES.add(new ApiCaller(client, "http://" + nodes.httpAddress(name), DOCUMENT, Map.of()));
         }
         backupPlace = directory.resolve("backups").toString();
         api = NODES.get(3);
         api.get("replication/topology").expect(503, "NOT_SERVING");
-        admin = ClusterAdmin.of(ADDRESSES.toArray(String[]::new));
+        admin = nodes.admin();
         admin.init(3);
         admin.placeNode(new NodeId("n1"), "east");
         eventually(() -> api.get("replication/health").expect(200, "\"nodesUp\":4"));
@@ -125,9 +116,7 @@ class HttpApiTest {
 
     @AfterAll
     static void stop() throws IOException {
-        for (QuorateServer server : SERVERS) {
-            server.close();
-        }
+        nodes.close();
         admin.close();
     }
 
@@ -169,7 +158,7 @@ class HttpApiTest {
                 "AC4u?encoding=base64url",
                 "\0.."));
         Stream.of("a/b", "a//b/", "/a", "a/../b", "a.b;c=d", "a+b", ".").forEach(key -> keys.put(key, key));
-        try (QuorateClient client = QuorateClient.of(ADDRESSES.get(0))) {
+        try (QuorateClient client = QuorateClient.of(nodes.address(1))) {
             KvClient direct = KvClient.of(client.shard(new ShardId("orders")));
             keys.forEach((url, key) -> {
                 byte[] bytes = key.getBytes(StandardCharsets.ISO_8859_1);
@@ -288,7 +277,7 @@ class HttpApiTest {
                         .expect(200)
                         .at("/members/3/role"))
                 .isEqualTo("observer");
-        assertThat(api.post("replication/replicas", "{'shard':'orders','address':'" + ADDRESSES.get(3) + "'}")
+        assertThat(api.post("replication/replicas", "{'shard':'orders','address':'" + nodes.address(4) + "'}")
                         .expect(200)
                         .at("/members/3/role"))
                 .isEqualTo("voter");
@@ -306,7 +295,7 @@ class HttpApiTest {
         admin.changeSlot(
                 new ShardId("live"),
                 new SlotCommand(
-                        SlotCommand.Operation.CREATE, "standby", Lsn.ZERO, 0, ADDRESSES.get(1) + " as=copy", false));
+                        SlotCommand.Operation.CREATE, "standby", Lsn.ZERO, 0, nodes.address(2) + " as=copy", false));
         api.put("shards/live/keys/k", "shipped").expect(200);
         eventually(() -> api.get("shards/copy/keys/k?consistency=eventual").expect(200, "shipped"));
         eventually(() -> assertThat(api.get("replication/topology").at("/standbys/0/shard"))
@@ -386,8 +375,7 @@ class HttpApiTest {
     void aPossibleLossIsListedUntilItIsAcknowledged() {
         PossibleLoss loss =
                 new PossibleLoss("orders-1", new ShardId("orders"), Optional.empty(), Optional.of("f"), "damaged", 0);
-        try (ClusterAdmin admin = ClusterAdmin.of(SERVERS.get(0)
-                .node()
+        try (ClusterAdmin admin = ClusterAdmin.of(nodes.node("n1")
                 .host()
                 .orElseThrow()
                 .shards()
@@ -403,15 +391,9 @@ class HttpApiTest {
         api.delete("losses/orders-1?confirm=true").expect(404, "UNKNOWN_LOSS");
     }
 
-    private static void quorate(String line) {
-        assertThat(Main.commandLine().execute((line + " --server " + ADDRESSES.get(0)).split(" ")))
-                .as(line)
-                .isZero();
-    }
-
     @Test
     void theClusterRepairsMovesNodesAndRejoins(@TempDir Path directory) throws IOException {
-        NodeOperationChecks.run(api, ADDRESSES.get(1));
+        NodeOperationChecks.run(api, nodes.address(2));
         SpareClusterChecks.run(directory, DOCUMENT);
     }
 
@@ -423,20 +405,20 @@ class HttpApiTest {
         api.post("shards/whole/split", "{'confirm':true}")
                 .expect(409, "no route")
                 .expect(409, "rejected");
-        quorate("topology apply --yes "
+        nodes.run("topology apply --yes "
                 + Files.writeString(directory.resolve("route"), "routes: {r: {hash: [whole]}}"));
 
         // A switchover waits for the standby 'late', whose shard does not exist.
         api.post("shards", "{'name':'spare','nodes':['n2'],'standby':true}").expect(201);
-        quorate("standby attach whole " + ADDRESSES.get(1) + " --as spare");
-        quorate("standby attach whole " + ADDRESSES.get(1) + " --as late --name late");
-        String waiting = api.post("shards/whole/switchover", "{'standby':['" + ADDRESSES.get(1) + "'],'confirm':true}")
+        nodes.run("standby attach whole " + nodes.address(2) + " --as spare");
+        nodes.run("standby attach whole " + nodes.address(2) + " --as late --name late");
+        String waiting = api.post("shards/whole/switchover", "{'standby':['" + nodes.address(2) + "'],'confirm':true}")
                 .expect(202, "running")
                 .at("/id");
         api.post("shards/whole/split", "{'confirm':true}").expect(409, waiting);
         api.post("operations/" + waiting + "/abort", "").expect(200, "aborted");
-        quorate("standby detach whole --yes");
-        quorate("standby detach whole --name late --yes");
+        nodes.run("standby detach whole --yes");
+        nodes.run("standby detach whole --name late --yes");
 
         String split =
                 api.post("shards/whole/split", "{'confirm':true}").expect(202).at("/id");
@@ -468,9 +450,9 @@ class HttpApiTest {
     @Test
     @Order(Order.DEFAULT + 2)
     void withoutAMajorityTheTopologyIsServedAndChangesAreRejected() throws IOException {
-        SERVERS.get(2).close();
+        nodes.stop(3);
         eventually(() -> api.get("replication/health").expect(200, "degraded").expect(200, "node n3"));
-        SERVERS.get(1).close();
+        nodes.stop(2);
 
         eventually(() -> {
             Exchange topology = api.get("replication/topology").expect(200);

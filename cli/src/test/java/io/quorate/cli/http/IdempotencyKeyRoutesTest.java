@@ -3,15 +3,11 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.process.FreePorts;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.NodeStarter;
 import io.quorate.server.QuorateServer;
 import io.quorate.server.http.HttpRoute;
 import io.quorate.statemachine.kv.KvCommand;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
-import io.quorate.topology.Consensus;
-import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.URI;
@@ -34,7 +30,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Sends an idempotency key to every route of a node that changes something. */
 @Tag("integration")
 class IdempotencyKeyRoutesTest {
-    private static final List<Integer> PORTS = FreePorts.pick(2);
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final String SHARD = "/api/v1/shards/{shard}/";
 
@@ -48,21 +43,15 @@ class IdempotencyKeyRoutesTest {
     @TempDir
     private static Path directory;
 
-    private static QuorateServer server;
+    private static LocalCluster nodes;
 
     @BeforeAll
     static void start() throws IOException {
-        String address = "127.0.0.1:" + PORTS.get(0);
-        server = QuorateServer.builder(
-                        QuorateNode.builder("n1", address, directory).memory(RocksDbMemory.local()))
-                .http("127.0.0.1:" + PORTS.get(1))
-                .drainTimeout(Duration.ofMillis(1))
-                .start();
-        try (ClusterAdmin admin = ClusterAdmin.of(address)) {
-            admin.init(1);
-            admin.typed().createShard(new ShardId("raft"), "kv", List.of(), 1);
-            admin.typed().createShard(new ShardId("gossip"), "kv", List.of(), 1, Consensus.GOSSIP);
-        }
+        nodes = new LocalCluster(directory, NodeStarter.servers(QuorateServer::builder))
+                .withHttp()
+                .init(1);
+        nodes.run("shards create raft --replicas 1");
+        nodes.run("shards create gossip --replicas 1 --consensus gossip");
         for (String shard : List.of("raft", "gossip")) {
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> send("GET " + SHARD + "keys", shard, "", Bytes.EMPTY)
@@ -73,7 +62,7 @@ class IdempotencyKeyRoutesTest {
 
     @AfterAll
     static void stop() throws IOException {
-        server.close();
+        nodes.close();
     }
 
     private static Stream<String> changing(boolean honoursKey) {
@@ -96,7 +85,7 @@ class IdempotencyKeyRoutesTest {
         String[] parts =
                 route.replace("{shard}", shard).replaceAll("\\{\\w+}", "k").split(" ");
         return CLIENT.send(
-                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORTS.get(1) + parts[1]))
+                HttpRequest.newBuilder(URI.create("http://" + nodes.httpAddress("n1") + parts[1]))
                         .method(parts[0], HttpRequest.BodyPublishers.ofByteArray(body.toArray()))
                         .header("Content-Type", "application/json")
                         .header(HttpRoute.IDEMPOTENCY_KEY, key)

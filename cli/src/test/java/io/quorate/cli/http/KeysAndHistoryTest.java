@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.command.Main;
-import io.quorate.cli.process.FreePorts;
-import io.quorate.server.QuorateServer;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -14,9 +12,6 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
@@ -28,15 +23,11 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.OwnedKeys;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -54,8 +45,7 @@ class KeysAndHistoryTest {
     private static final ShardId SHARD = new ShardId("s");
     private static final String KEY = "shards/s/keys/k";
 
-    private final List<Integer> ports = FreePorts.pick(4);
-    private final List<QuorateServer> servers = new ArrayList<>();
+    private LocalCluster nodes;
     private final List<FencingToken> tokens = new CopyOnWriteArrayList<>();
     private ApiCaller api;
 
@@ -64,55 +54,25 @@ class KeysAndHistoryTest {
 
     @BeforeEach
     void start() throws IOException {
-        for (int index = 0; index < 2; index++) {
-            String name = "n" + (index + 1);
-            servers.add(QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
-                            .memory(RocksDbMemory.local()))
-                    .http(address(2 + index))
-                    .failover()
-                    .drainTimeout(Duration.ofMillis(1))
-                    .start());
-        }
-        try (ClusterAdmin admin = ClusterAdmin.of(address(0))) {
-            admin.init(1);
-        }
-        quorate(0, "nodes add " + address(1));
-        api = new ApiCaller(HttpClient.newHttpClient(), "http://" + address(2), new OpenApiDocument(), Map.of());
+        nodes = LocalCluster.servers(directory, node -> {}).askingFirstNode();
+        nodes.startAll(2);
+        nodes.run("init --voters 1");
+        nodes.run("nodes add " + nodes.address(2));
+        api = ApiCaller.of(nodes, "n1");
     }
 
     @AfterEach
     void stop() throws IOException {
-        for (QuorateServer server : servers) {
-            server.close();
-        }
-    }
-
-    private String address(int index) {
-        return "127.0.0.1:" + ports.get(index);
-    }
-
-    private String quorate(int status, String line) {
-        String[] arguments = (line + " --server " + address(0)).split(" ");
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text, true);
-        assertThat(Main.commandLineFor(arguments).setOut(out).setErr(out).execute(arguments))
-                .as("%s: %s", line, text)
-                .isEqualTo(status);
-        return text.toString();
+        nodes.close();
     }
 
     private String apply(int status, String topology) throws IOException {
-        return quorate(
+        return nodes.printed(
                 status, "topology apply " + Files.writeString(directory.resolve("topology.yaml"), topology) + " --yes");
     }
 
     private HostedShard replica(String shard) {
-        return servers.get(0)
-                .node()
-                .host()
-                .orElseThrow()
-                .find(new ShardId(shard))
-                .orElseThrow();
+        return nodes.replica("n1", shard).orElseThrow();
     }
 
     private String write(String path) {
@@ -125,11 +85,11 @@ class KeysAndHistoryTest {
         apply(0, "{shards: {s: {voters: [n1, n2], consensus: " + engine + "}}, routes: {r: {ranges: [{shard: s}]}}}");
         String token = write("shards/s/keys/a");
         Bytes foreign = Bytes.utf8("z1");
-        try (QuorateClient client = QuorateClient.create(ClientConfig.of(address(0)))) {
+        try (QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(1)))) {
             KvCommand.TransactionBuilder many = KvCommand.transaction();
             IntStream.range(0, 3000).forEach(i -> many.put(Bytes.utf8("z" + i), foreign));
             KvClient.of(client.shard(SHARD)).transact(many.build());
-            quorate(0, "shards split s --at m --yes");
+            nodes.run("shards split s --at m --yes");
 
             KvClient low = KvClient.of(client.shard(new ShardId("s-a"))).withConcern(WriteConcern.ONE);
             assertThatThrownBy(() -> low.put(foreign, foreign))
@@ -147,43 +107,43 @@ class KeysAndHistoryTest {
             assertThat(refused.expect(409, "WRONG_SHARD").at("/owner")).isEqualTo("s-b");
         }
         for (String line : List.of("kv put s-b a 1", "kv get s-b a", "kv watch s-b --prefix a")) {
-            assertThat(quorate(3, line)).contains("shard s-a", "WRONG_SHARD");
+            assertThat(nodes.printed(3, line)).contains("shard s-a", "WRONG_SHARD");
         }
         assertThat(api.get("shards/s-a/keys?after=" + token).json().path("entries"))
                 .hasSize(1);
         await().atMost(PATIENCE)
                 .until(() -> replica("s-a").shipping().ownedKeys().stage() == OwnedKeys.Stage.DROPPED);
-        quorate(0, "verify s-a");
-        assertThat(quorate(0, "kv get r z2999")).contains("z1");
+        nodes.run("verify s-a");
+        assertThat(nodes.printed(0, "kv get r z2999")).contains("z1");
 
         String everyKey = "routes: {q: {hash: [s-a]}}";
         assertThat(apply(3, everyKey)).contains("--accept-all");
-        quorate(0, "shards trim s-a --accept-all --yes");
+        nodes.run("shards trim s-a --accept-all --yes");
         api.get("shards/s-a/keys/z1").expect(404);
         write("shards/s-a/keys/z1");
-        assertThat(quorate(0, "shards trim s-a --yes")).contains("holds no keys of [s-b]");
+        assertThat(nodes.printed(0, "shards trim s-a --yes")).contains("holds no keys of [s-b]");
         api.get("shards/s-a/keys/z1").expect(409, "s-b");
-        quorate(0, "shards remove s-b --yes");
-        assertThat(quorate(3, "shards trim s-a --yes")).contains("last copy");
+        nodes.run("shards remove s-b --yes");
+        assertThat(nodes.printed(3, "shards trim s-a --yes")).contains("last copy");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos"})
     void nothingFromALostHistoryMatchesAndTheEpochRises(String engine) throws IOException {
-        servers.get(0).node().listen(SHARD, new ShardListener() {
+        nodes.node("n1").listen(SHARD, new ShardListener() {
             @Override
             public void leadershipGained(FencingToken token) {
                 tokens.add(token);
             }
         });
-        quorate(0, "shards create s --nodes n1 --consensus " + engine);
+        nodes.run("shards create s --nodes n1 --consensus " + engine);
         String survivor = write("shards/s/keys/kept");
-        quorate(0, "backup create " + directory.resolve("backups"));
+        nodes.run("backup create " + directory.resolve("backups"));
         List<String> lost = new ArrayList<>();
         for (int timeline = 0; timeline < 2; timeline++) {
             lost.addAll(List.of(write(KEY), write(KEY), write(KEY)));
-            quorate(0, "shards remove s --yes");
-            quorate(0, "backup restore " + directory.resolve("backups") + " --only s");
+            nodes.run("shards remove s --yes");
+            nodes.run("backup restore " + directory.resolve("backups") + " --only s");
             checkHistory("shards/s/", survivor, lost);
         }
         await().atMost(PATIENCE)
@@ -192,19 +152,19 @@ class KeysAndHistoryTest {
         checkEpochOfEntries();
         checkWatchers();
 
-        quorate(0, "standby create copy --nodes n1,n2 --consensus " + engine);
-        quorate(0, "standby attach s " + address(0) + "," + address(1) + " --as copy");
+        nodes.run("standby create copy --nodes n1,n2 --consensus " + engine);
+        nodes.run("standby attach s " + nodes.address(1) + "," + nodes.address(2) + " --as copy");
         String shipped = write(KEY);
         await().atMost(PATIENCE)
                 .until(() -> api.get("shards/copy/keys/k?after=" + shipped).status() == 200);
-        quorate(0, "standby detach s --yes");
+        nodes.run("standby detach s --yes");
         lost.add(write(KEY));
-        quorate(0, "standby promote copy --yes");
+        nodes.run("standby promote copy --yes");
         checkHistory("shards/copy/", survivor, lost);
 
         long last = Long.parseLong(write("shards/copy/keys/k"));
-        servers.remove(1).close();
-        quorate(0, "recover --lost n2 --yes");
+        nodes.stop(2);
+        nodes.run("recover --lost n2 --yes");
         lost.add(Long.toString(last + 3));
         checkHistory("shards/copy/", survivor, lost);
     }
@@ -232,7 +192,7 @@ class KeysAndHistoryTest {
 
     private void checkEpochOfEntries() {
         FencingToken token = tokens.get(tokens.size() - 1);
-        try (QuorateClient client = QuorateClient.create(ClientConfig.of(address(0)))) {
+        try (QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(1)))) {
             Lsn lsn = KvClient.of(client.shard(SHARD).fenced(token))
                     .delete(Bytes.utf8("k"))
                     .lsn()
@@ -247,7 +207,7 @@ class KeysAndHistoryTest {
     }
 
     private void checkWatchers() {
-        quorate(0, "slots create s feed");
+        nodes.run("slots create s feed");
         String version = write(KEY);
         String id;
         try (EventReader events = new EventReader(api, "shards/s/changes?slot=feed")) {
@@ -258,7 +218,7 @@ class KeysAndHistoryTest {
         api.json("PATCH", "shards/s/slots/feed", "{'confirmedLsn':" + version + "}")
                 .expect(200);
         String next = write(KEY);
-        assertThat(quorate(0, "kv watch s --slot feed --limit 1 --json")).contains("\"version\":" + next);
+        assertThat(nodes.printed(0, "kv watch s --slot feed --limit 1 --json")).contains("\"version\":" + next);
         api.get("shards/s/changes?limit=1&after=" + id).expect(200, "\"version\":" + next);
         String ofTheSameGroup = (replica("s").status().applied().value() - 1) + id.substring(id.indexOf('.'));
         api.get("shards/s/changes?limit=0&after=" + ofTheSameGroup).expect(410, "SHARD_REPLACED");
@@ -266,19 +226,19 @@ class KeysAndHistoryTest {
 
     @Test
     void aRestoredGossipShardNeverReachesTheTokenOfALostWrite() {
-        quorate(0, "shards create s --nodes n1,n2 --consensus gossip");
+        nodes.run("shards create s --nodes n1,n2 --consensus gossip");
         String survivor = write(KEY + "?concern=all");
-        quorate(0, "backup create " + directory.resolve("backups"));
+        nodes.run("backup create " + directory.resolve("backups"));
         String lost = write(KEY + "?concern=all");
-        quorate(0, "shards remove s --yes");
-        quorate(0, "backup restore " + directory.resolve("backups") + " --only s");
+        nodes.run("shards remove s --yes");
+        nodes.run("backup restore " + directory.resolve("backups") + " --only s");
         for (int node = 0; node < 2; node++) {
-            try (QuorateClient client = QuorateClient.create(ClientConfig.of(address(node)))) {
+            try (QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(node + 1)))) {
                 KvClient kv = KvClient.of(client.shard(SHARD)).withConcern(WriteConcern.ALL);
                 IntStream.range(0, 3).forEach(i -> kv.put(Bytes.utf8("k"), Bytes.utf8("later")));
             }
         }
-        assertThat(quorate(0, "kv get s k --token " + survivor)).contains("later");
-        assertThat(quorate(5, "kv get s k --timeout 3s --token " + lost)).contains("session token needs");
+        assertThat(nodes.printed(0, "kv get s k --token " + survivor)).contains("later");
+        assertThat(nodes.printed(5, "kv get s k --timeout 3s --token " + lost)).contains("session token needs");
     }
 }

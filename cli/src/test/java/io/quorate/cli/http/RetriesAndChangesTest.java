@@ -3,32 +3,22 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.command.Main;
-import io.quorate.cli.process.FreePorts;
-import io.quorate.server.QuorateServer;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWritten;
 import io.quorate.statemachine.logapp.LogCommand;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.route.Router;
-import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,8 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Idempotency keys and watchers, together with the operations that move or replace a shard. Requests go to n2. */
 @Tag("integration")
 class RetriesAndChangesTest {
-    private static final List<Integer> PORTS = FreePorts.pick(4);
-    private static final QuorateServer[] SERVERS = new QuorateServer[2];
+    private static LocalCluster nodes;
 
     @TempDir
     private static Path directory;
@@ -53,39 +42,19 @@ class RetriesAndChangesTest {
 
     @BeforeAll
     static void startAll() throws IOException {
-        start(0);
-        start(1);
-        try (ClusterAdmin admin = ClusterAdmin.of(address(0), address(1))) {
-            admin.init(1);
-        }
-        api = new ApiCaller(HttpClient.newHttpClient(), "http://" + address(3), new OpenApiDocument(), Map.of());
+        nodes = LocalCluster.servers(directory, node -> {});
+        nodes.startAll(2);
+        nodes.run("init --voters 1");
+        api = ApiCaller.of(nodes, "n2");
     }
 
-    private static String address(int index) {
-        return "127.0.0.1:" + PORTS.get(index);
-    }
-
-    private static void start(int index) throws IOException {
-        String name = "n" + (index + 1);
-        SERVERS[index] = QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
-                        .memory(RocksDbMemory.local()))
-                .http(address(2 + index))
-                .failover()
-                .drainTimeout(Duration.ofMillis(1))
-                .start();
-    }
-
-    private static void checkpointAndRestart(int index, String shard) throws IOException {
-        SERVERS[index]
-                .node()
-                .host()
-                .orElseThrow()
-                .find(new ShardId(shard))
+    private static void checkpointAndRestart(String node, String shard) throws IOException {
+        nodes.replica(node, shard)
                 .orElseThrow()
                 .checkpoint(Duration.ofMinutes(1))
                 .join();
-        SERVERS[index].close();
-        start(index);
+        nodes.stop(node);
+        nodes.start(node);
         await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptions()
                 .until(() -> api.get("shards/" + shard + "/keys").status() == 200);
@@ -93,19 +62,7 @@ class RetriesAndChangesTest {
 
     @AfterAll
     static void stop() throws IOException {
-        for (QuorateServer server : SERVERS) {
-            server.close();
-        }
-    }
-
-    private static String quorate(int status, String line) {
-        String[] arguments = (line + " --server " + address(0) + "," + address(1)).split(" ");
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text, true);
-        assertThat(Main.commandLineFor(arguments).setOut(out).setErr(out).execute(arguments))
-                .as("%s: %s", line, text)
-                .isEqualTo(status);
-        return text.toString();
+        nodes.close();
     }
 
     private static ApiCaller keyed(String key) {
@@ -122,7 +79,7 @@ class RetriesAndChangesTest {
     @ValueSource(strings = {"raft", "paxos"})
     void onlyWritesThatTakeEffectAreEventsUntilTheShardIsRemoved(String engine) {
         String shard = "shards/" + engine;
-        quorate(0, "shards create " + engine + " --nodes n1 --consensus " + engine);
+        nodes.run("shards create " + engine + " --nodes n1 --consensus " + engine);
         String start = position(engine);
         try (EventReader events = new EventReader(api, shard + "/changes?prefix=a")) {
             String failed = keyed("1")
@@ -146,44 +103,45 @@ class RetriesAndChangesTest {
 
             assertThat(Stream.generate(events::nextChanges).limit(3))
                     .containsExactly("put a 1", "delete a, put a2 3", "expire a2");
-            assertThat(quorate(0, "kv watch " + engine + " --prefix a2 --limit 2 --after " + start))
+            assertThat(nodes.printed(0, "kv watch " + engine + " --prefix a2 --limit 2 --after " + start))
                     .containsSubsequence("\tput\ta2\t3\n", "\texpire\ta2\n")
                     .doesNotContain("delete");
 
-            quorate(0, "shards remove " + engine + " --yes");
+            nodes.run("shards remove " + engine + " --yes");
             assertThat(events.nextNamed("end").data().path("code").asText()).isEqualTo("UNKNOWN_SHARD");
         }
-        quorate(0, "shards create " + engine + " --nodes n1");
+        nodes.run("shards create " + engine + " --nodes n1");
         api.with("Last-Event-ID", start)
                 .get(shard + "/changes?limit=0&after=" + position(engine))
                 .expect(410, "SHARD_REPLACED");
-        assertThat(quorate(6, "kv watch " + engine + " --after " + start)).contains("created again");
+        assertThat(nodes.printed(6, "kv watch " + engine + " --after " + start)).contains("created again");
     }
 
     @Test
     void aPositionLastsWhileAnyReplicaOrASlotHasItAndKeysOutlastIt() throws IOException {
-        quorate(0, "shards create kept --nodes n1,n2");
+        nodes.run("shards create kept --nodes n1,n2");
         String start = position("kept");
         String first = keyed("1")
                 .put("shards/kept/keys/a?concern=all", "1")
                 .expect(200)
                 .text();
-        quorate(0, "slots create kept feed");
+        nodes.run("slots create kept feed");
         api.with("If-Match", "*").put("shards/kept/keys/b", "no").expect(412);
         api.put("shards/kept/keys/b", "2").expect(200);
         api.put("shards/kept/keys/c", "3").expect(200);
 
-        checkpointAndRestart(0, "kept");
+        checkpointAndRestart("n1", "kept");
         api.post("replication/failover", "{'shard':'kept','node':'n1'}").expect(200);
         api.get("shards/kept/changes?limit=1&after=" + start).expect(200, "\"key\":\"a\"");
 
-        checkpointAndRestart(1, "kept");
+        checkpointAndRestart("n2", "kept");
         api.get("shards/kept/changes?limit=1&after=" + start).expect(410, "POSITION_GONE");
         keyed("1").put("shards/kept/keys/a", "1").expect(200, first);
-        assertThat(quorate(0, "kv watch kept --slot feed --limit 1 --json")).contains("\"value\":\"2\"");
+        assertThat(nodes.printed(0, "kv watch kept --slot feed --limit 1 --json"))
+                .contains("\"value\":\"2\"");
         try (EventReader events = new EventReader(api, "shards/kept/changes?slot=feed")) {
             assertThat(events.nextChanges()).isEqualTo("put c 3");
-            quorate(0, "slots pause kept feed");
+            nodes.run("slots pause kept feed");
             api.put("shards/kept/keys/d", "4").expect(200);
             assertThat(events.nextNamed("end").data().toString()).contains("paused");
         }
@@ -191,7 +149,7 @@ class RetriesAndChangesTest {
 
     @Test
     void otherApplicationsStreamTheirCommandsAndBadRequestsAreRefused() {
-        quorate(0, "shards create audit --nodes n1 --application log");
+        nodes.run("shards create audit --nodes n1 --application log");
         String start = position("audit");
         byte[] command = LogCommand.append(Bytes.utf8("line")).encode().toArray();
         String lsn = keyed("1")
@@ -209,10 +167,10 @@ class RetriesAndChangesTest {
         keyed("k".repeat(256)).send("POST", "shards/audit/entries", command).expect(400, "1 to 255");
         keyed("").send("POST", "shards/audit/entries", command).expect(400, "1 to 255");
 
-        quorate(0, "shards create carts --nodes n1 --consensus gossip");
+        nodes.run("shards create carts --nodes n1 --consensus gossip");
         keyed("1").put("shards/carts/keys/a", "1").expect(400, "no idempotency keys");
         api.get("shards/carts/changes").expect(409, "gossip");
-        assertThat(quorate(3, "kv watch carts")).contains("gossip");
+        assertThat(nodes.printed(3, "kv watch carts")).contains("gossip");
     }
 
     @Test
@@ -220,7 +178,7 @@ class RetriesAndChangesTest {
         Path file = Files.writeString(
                 directory.resolve("people.yaml"),
                 "shards: {all: {voters: [n1]}}\nroutes: {people: {ranges: [{to: zz, shard: all}]}}\n");
-        quorate(0, "topology apply " + file + " --yes");
+        nodes.run("topology apply " + file + " --yes");
         String route = "shards/people/";
         String both = "{'writes':[{'key':'b','value':'1'},{'key':'y','value':'1'}]}";
         ApiCaller.Exchange first =
@@ -230,7 +188,8 @@ class RetriesAndChangesTest {
         List<String> written = new ArrayList<>();
         try (EventReader events = new EventReader(api, route + "changes")) {
             CompletableFuture<String> split = CompletableFuture.supplyAsync(
-                    () -> quorate(0, "shards split all --at m --into a-l,m-z --yes"), task -> new Thread(task).start());
+                    () -> nodes.printed(0, "shards split all --at m --into a-l,m-z --yes"),
+                    task -> new Thread(task).start());
             while (!split.isDone()) {
                 String key = (written.size() % 2 == 0 ? "a" : "z") + written.size();
                 // A write that was applied twice would fail its condition.
@@ -310,10 +269,10 @@ class RetriesAndChangesTest {
         Path file = Files.writeString(
                 directory.resolve("route.yaml"),
                 "shards: {whole: {voters: [n1]}}\nroutes: {users: {ranges: [{shard: whole}]}}\n");
-        quorate(0, "topology apply " + file + " --yes");
+        nodes.run("topology apply " + file + " --yes");
         String start = position("whole");
         try (EventReader events = new EventReader(api, "shards/whole/changes");
-                QuorateClient client = QuorateClient.create(ClientConfig.of(address(0)))) {
+                QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(1)))) {
             Router router = Router.open(client, "users");
             Supplier<List<KvWritten>> writes = () -> Stream.of("a", "z")
                     .map(Bytes::utf8)
@@ -322,7 +281,7 @@ class RetriesAndChangesTest {
                     .toList();
             List<KvWritten> first = writes.get();
 
-            quorate(0, "shards split whole --at m --into low,high --yes");
+            nodes.run("shards split whole --at m --into low,high --yes");
 
             assertThat(writes.get()).isEqualTo(first);
             assertThat(Stream.generate(events::nextChanges).limit(2)).containsExactly("put a a", "put z z");

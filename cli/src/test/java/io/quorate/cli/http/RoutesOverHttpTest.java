@@ -4,29 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.command.Main;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.http.ApiCaller.Exchange;
-import io.quorate.cli.process.FreePorts;
 import io.quorate.failover.handover.ShardSplit;
-import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.http.HttpClient;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -44,8 +35,7 @@ class RoutesOverHttpTest {
     private static final List<String> KEYS =
             IntStream.range(10, 22).mapToObj(number -> "k" + number).toList();
 
-    private final List<Integer> ports = FreePorts.pick(4);
-    private final QuorateServer[] servers = new QuorateServer[2];
+    private LocalCluster nodes;
 
     @TempDir
     private Path directory;
@@ -59,18 +49,16 @@ class RoutesOverHttpTest {
 
     @BeforeEach
     void startBoth() throws IOException {
-        first = start(0);
-        second = start(1);
-        try (ClusterAdmin admin = ClusterAdmin.of(address(0), address(1))) {
-            admin.init(1);
-        }
+        nodes = LocalCluster.servers(directory, node -> {});
+        nodes.startAll(2);
+        nodes.run("init --voters 1");
+        first = ApiCaller.of(nodes, "n1");
+        second = ApiCaller.of(nodes, "n2");
     }
 
     @AfterEach
     void stopBoth() throws IOException {
-        for (QuorateServer server : servers) {
-            server.close();
-        }
+        nodes.close();
     }
 
     @Test
@@ -82,7 +70,7 @@ class RoutesOverHttpTest {
     }
 
     private void gossipShardsServeKeysAndItems() throws IOException {
-        apply("shards: {g1: {voters: [n2], consensus: gossip}, g2: {voters: [n2], consensus: gossip}}\n"
+        nodes.apply("shards: {g1: {voters: [n2], consensus: gossip}, g2: {voters: [n2], consensus: gossip}}\n"
                 + "routes: {carts: {hash: [g1, g2]}}");
         for (String key : KEYS) {
             String token =
@@ -108,7 +96,7 @@ class RoutesOverHttpTest {
 
     /** These shards never came from a split, so each would apply any key. */
     private void aTransactionOfTwoShardsIsNeverApplied() throws IOException {
-        apply("shards: {low: {voters: [n2]}, high: {voters: [n2], consensus: paxos}}\n"
+        nodes.apply("shards: {low: {voters: [n2]}, high: {voters: [n2], consensus: paxos}}\n"
                 + "routes: {mixed: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}");
         String both = "{'writes':[{'key':'a','value':'1'},{'key':'z','value':'1'}]}";
         first.with("Idempotency-Key", "both")
@@ -127,10 +115,10 @@ class RoutesOverHttpTest {
     }
 
     private void anAbortedSplitLosesNoWriteOrEvent() throws IOException {
-        apply("shards: {kept: {voters: [n2], consensus: paxos}}\nroutes: {jobs: {hash: [kept]}}");
+        nodes.apply("shards: {kept: {voters: [n2], consensus: paxos}}\nroutes: {jobs: {hash: [kept]}}");
         String id;
         try (EventReader events = new EventReader(first, "shards/jobs/changes");
-                ClusterAdmin admin = ClusterAdmin.of(address(0))) {
+                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
             first.put("shards/jobs/keys/before", "1").expect(200);
             id = events.nextNamed("message").id();
             ShardSplit split = new ShardSplit(admin, new ShardId("kept"), step -> {
@@ -143,7 +131,7 @@ class RoutesOverHttpTest {
                     .isInstanceOf(KilledException.class);
             CompletableFuture<Exchange> waiting = inBackground(() -> putWhenAccepted("shards/jobs/keys/during"));
             first.put("shards/kept/keys/direct", "1").expect(409, "STANDBY");
-            quorate("shards split kept --abort");
+            nodes.run("shards split kept --abort");
             waiting.join().expect(200);
         }
         first.put("shards/jobs/keys/later", "1").expect(200);
@@ -162,7 +150,7 @@ class RoutesOverHttpTest {
     /** The first request for a route brings it up to date, so each kind of request has a route of its own. */
     private void aNodeThatMissedASplitFindsTheHalves() throws IOException {
         List<String> routes = List.of("write", "repeat", "read", "list", "resume", "watch");
-        apply("shards: {old: {voters: [n2], consensus: paxos}, part: {voters: [n2]}}\nroutes: {"
+        nodes.apply("shards: {old: {voters: [n2], consensus: paxos}, part: {voters: [n2]}}\nroutes: {"
                 + String.join(": {hash: [old]}, ", routes)
                 + ": {hash: [old]}, gaps: {ranges: [{to: m, shard: part}]}}");
         KEYS.forEach(key -> second.put("shards/write/keys/" + key, "1").expect(200));
@@ -173,8 +161,8 @@ class RoutesOverHttpTest {
         String withGap = position(second, "gaps");
 
         loseTheMetadata(routes);
-        quorate("shards split old --yes");
-        apply("routes: {gaps: {ranges: [{shard: part}]}}");
+        nodes.run("shards split old --yes");
+        nodes.apply("routes: {gaps: {ranges: [{shard: part}]}}");
         first.put("shards/gaps/keys/x", "1").expect(200);
         String inHalves = position(first, "resume");
         String token = first.put("shards/write/keys/new", "1").expect(200).at("/token");
@@ -200,7 +188,7 @@ class RoutesOverHttpTest {
 
     /** Afterwards n2 has failed to read each route, and so uses the one that it knows without waiting for the metadata. */
     private void loseTheMetadata(List<String> routes) throws IOException {
-        servers[0].close();
+        nodes.stop(1);
         // The routes that n2 has just read must first become due.
         second.put("shards/gaps/keys/x", "1").expect(503, "METADATA_UNAVAILABLE");
         routes.stream()
@@ -209,7 +197,8 @@ class RoutesOverHttpTest {
                 .forEach(read -> read.join().expect(200, "1"));
         second.get("shards/gaps/keys?consistency=eventual").expect(200);
         second.get("shards/gaps/keys").expect(503, "METADATA_UNAVAILABLE");
-        first = start(0);
+        nodes.start(1);
+        first = ApiCaller.of(nodes, "n1");
         await().atMost(TIMEOUT).until(() -> first.get("shards/list/keys").status() == 200);
     }
 
@@ -236,34 +225,5 @@ class RoutesOverHttpTest {
 
     private static CompletableFuture<Exchange> inBackground(Supplier<Exchange> request) {
         return CompletableFuture.supplyAsync(request, task -> new Thread(task).start());
-    }
-
-    private String address(int index) {
-        return "127.0.0.1:" + ports.get(index);
-    }
-
-    private ApiCaller start(int index) throws IOException {
-        String name = "n" + (index + 1);
-        servers[index] = QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
-                        .memory(RocksDbMemory.local()))
-                .http(address(2 + index))
-                .failover()
-                .drainTimeout(Duration.ofMillis(1))
-                .start();
-        return new ApiCaller(
-                HttpClient.newHttpClient(), "http://" + address(2 + index), new OpenApiDocument(), Map.of());
-    }
-
-    private void apply(String topology) throws IOException {
-        quorate("topology apply " + Files.writeString(directory.resolve("topology.yaml"), topology) + " --yes");
-    }
-
-    private void quorate(String line) {
-        String[] arguments = (line + " --server " + address(0) + "," + address(1)).split(" ");
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text, true);
-        assertThat(Main.commandLineFor(arguments).setOut(out).setErr(out).execute(arguments))
-                .as("%s: %s", line, text)
-                .isZero();
     }
 }

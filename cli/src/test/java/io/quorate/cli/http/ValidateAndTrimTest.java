@@ -3,18 +3,13 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.command.Main;
-import io.quorate.cli.process.FreePorts;
-import io.quorate.server.QuorateServer;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;
@@ -32,16 +27,10 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.log.WriterId;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
-import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,8 +49,7 @@ class ValidateAndTrimTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String HOUR = " 3600000";
 
-    private final List<Integer> ports = FreePorts.pick(4);
-    private final List<QuorateServer> servers = new ArrayList<>();
+    private LocalCluster nodes;
     private final List<Leases.Build> builds = List.of(new Leases.Build(), new Leases.Build());
     /** The expiries that the listeners on the first node have heard of, each after its shard's name. */
     private final List<String> announced = new CopyOnWriteArrayList<>();
@@ -73,53 +61,25 @@ class ValidateAndTrimTest {
 
     @BeforeEach
     void start() throws IOException {
-        for (int index = 0; index < 2; index++) {
-            String name = "n" + (index + 1);
-            Leases.Build build = builds.get(index);
-            servers.add(QuorateServer.builder(QuorateNode.builder(name, address(index), directory.resolve(name))
-                            .application(() -> new Leases(build))
-                            .application(() -> new Leases.Own(build))
-                            .memory(RocksDbMemory.local()))
-                    .http(address(2 + index))
-                    .failover()
-                    .drainTimeout(Duration.ofMillis(1))
-                    .start());
-        }
-        try (ClusterAdmin admin = ClusterAdmin.of(address(0))) {
-            admin.init(1);
-        }
-        quorate(0, "nodes add " + address(1));
-        client = QuorateClient.create(ClientConfig.of(address(0)).withTimeout(PATIENCE));
+        nodes = LocalCluster.servers(directory, node -> {
+                    Leases.Build build = builds.get(node.node().value().equals("n1") ? 0 : 1);
+                    node.application(() -> new Leases(build)).application(() -> new Leases.Own(build));
+                })
+                .askingFirstNode();
+        nodes.startAll(2);
+        nodes.run("init --voters 1");
+        nodes.run("nodes add " + nodes.address(2));
+        client = QuorateClient.create(ClientConfig.of(nodes.address(1)).withTimeout(PATIENCE));
     }
 
     @AfterEach
     void stop() throws IOException {
         client.close();
-        for (QuorateServer server : servers) {
-            server.close();
-        }
-    }
-
-    private String address(int index) {
-        return "127.0.0.1:" + ports.get(index);
-    }
-
-    private String quorate(int status, String line) {
-        String[] arguments = (line + " --server " + address(0)).split(" ");
-        StringWriter text = new StringWriter();
-        PrintWriter out = new PrintWriter(text, true);
-        assertThat(Main.commandLineFor(arguments).setOut(out).setErr(out).execute(arguments))
-                .as("%s: %s", line, text)
-                .isEqualTo(status);
-        return text.toString();
-    }
-
-    private void apply(String topology) throws IOException {
-        quorate(0, "topology apply " + Files.writeString(directory.resolve("topology.yaml"), topology) + " --yes");
+        nodes.close();
     }
 
     private void create(String engine, String application, String voters) throws IOException {
-        apply("{shards: {s: {voters: [%s], consensus: %s, application: %s}}, routes: {r: {ranges: [{shard: s}]}}}"
+        nodes.apply("{shards: {s: {voters: [%s], consensus: %s, application: %s}}, routes: {r: {ranges: [{shard: s}]}}}"
                 .formatted(voters, engine, application));
     }
 
@@ -128,12 +88,7 @@ class ValidateAndTrimTest {
     }
 
     private HostedShard replica(String shard) {
-        return servers.get(0)
-                .node()
-                .host()
-                .orElseThrow()
-                .find(new ShardId(shard))
-                .orElseThrow();
+        return nodes.replica("n1", shard).orElseThrow();
     }
 
     private Committed take(String shard, String lease) {
@@ -146,7 +101,7 @@ class ValidateAndTrimTest {
 
     private void listen(String... shards) {
         for (String shard : shards) {
-            servers.get(0).node().listen(new ShardId(shard), new ShardListener.OfEntries() {
+            nodes.node("n1").listen(new ShardId(shard), new ShardListener.OfEntries() {
                 @Override
                 public void applied(LogEntry entry, ApplyResult result) {
                     if (entry.record().timer().isPresent()) {
@@ -176,14 +131,14 @@ class ValidateAndTrimTest {
     void halvesDropWhatIsNotTheirsAndAnnounceNothingAgain(String engine, String application) throws IOException {
         listen("s", "s-a", "s-b", "copy");
         create(engine, application, "n1, n2");
-        quorate(0, "archive start s " + directory.resolve("archive"));
+        nodes.run("archive start s " + directory.resolve("archive"));
         List.of("a", "g", "n", "z").forEach(key -> take("s", key + HOUR));
         IntStream.range(0, 44).forEach(i -> take("s", "e" + i + " 0"));
         expire("s", "last");
 
-        assertThat(quorate(0, "shards split s --at m --yes --archive " + directory.resolve("halves")))
+        assertThat(nodes.printed(0, "shards split s --at m --yes --archive " + directory.resolve("halves")))
                 .doesNotContain("shards trim");
-        quorate(0, "restore copy --archive " + directory.resolve("archive") + " --nodes n1");
+        nodes.run("restore copy --archive " + directory.resolve("archive") + " --nodes n1");
         expire("s-a", "b");
         expire("s-b", "y");
         expire("copy", "c");
@@ -191,9 +146,9 @@ class ValidateAndTrimTest {
         assertThat(announced).hasSize(45 + 3);
         awaitKeys("s-a", "a g");
         awaitKeys("s-b", "n z");
-        quorate(0, "shards split s-a --at f --into one,two --yes --archive " + directory.resolve("quarters"));
+        nodes.run("shards split s-a --at f --into one,two --yes --archive " + directory.resolve("quarters"));
         awaitKeys("two", "g");
-        quorate(0, "verify two");
+        nodes.run("verify two");
     }
 
     @ParameterizedTest
@@ -203,20 +158,20 @@ class ValidateAndTrimTest {
         create(engine, application, "n1, n2");
         List.of("a", "g", "n", "z").forEach(key -> take("s", key + HOUR));
 
-        assertThat(quorate(0, "shards split s --at m --yes")).contains("quorate shards trim s-a", "[n2]");
-        assertThat(quorate(3, "shards trim s-a --yes")).contains("[n2]");
+        assertThat(nodes.printed(0, "shards split s --at m --yes")).contains("quorate shards trim s-a", "[n2]");
+        assertThat(nodes.printed(3, "shards trim s-a --yes")).contains("[n2]");
         builds.forEach(build -> build.trimsSince = OptionalInt.of(2));
-        assertThat(quorate(3, "shards trim s-a --yes")).contains("shards upgrade");
+        assertThat(nodes.printed(3, "shards trim s-a --yes")).contains("shards upgrade");
         builds.forEach(build -> build.trimsSince = OptionalInt.of(1));
         assertThat(keys("s-a")).isEqualTo("a g n z");
 
-        quorate(0, "shards trim s-a --yes");
+        nodes.run("shards trim s-a --yes");
         assertThat(keys("s-a")).isEqualTo("a g");
-        quorate(0, "verify s-a");
+        nodes.run("verify s-a");
 
-        apply("routes: {q: {hash: [s-b]}}");
-        assertThat(quorate(3, "shards split s-b --at t --yes")).contains("hash");
-        quorate(0, "shards trim s-b --yes");
+        nodes.apply("routes: {q: {hash: [s-b]}}");
+        assertThat(nodes.printed(3, "shards split s-b --at t --yes")).contains("hash");
+        nodes.run("shards trim s-b --yes");
         assertThat(keys("s-b")).isEqualTo("a g n z");
     }
 
@@ -254,11 +209,11 @@ class ValidateAndTrimTest {
                 .filteredOn(entry -> entry.kind() == EntryKind.USER)
                 .extracting(entry -> entry.payload().utf8())
                 .containsExactly("take a 0", "expire a", "take b" + HOUR);
-        new ApiCaller(HttpClient.newHttpClient(), "http://" + address(3), new OpenApiDocument(), Map.of())
+        ApiCaller.of(nodes, "n2")
                 .with("Content-Type", "application/octet-stream")
                 .send("POST", "shards/s/entries", "bad".getBytes(StandardCharsets.UTF_8))
                 .expect(400, "no such command: bad");
-        assertThat(quorate(3, "app append s bad")).contains("no such command: bad", "INVALID", "not applied");
+        assertThat(nodes.printed(3, "app append s bad")).contains("no such command: bad", "INVALID", "not applied");
 
         List<AppendOutcome> mixed = pipeline("m", shard("s")::append);
         IntStream.range(0, 20).forEach(i -> assertInvalid(mixed.get(10 * i + 9), "bad"));

@@ -21,14 +21,14 @@ class MonitoringFilesTest {
     private Path directory;
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void promtoolAcceptsTheConfigurationAndTheRulesPassTheirCases() throws Exception {
         promtool(directory, "", "check", "config", MonitoringFiles.DIRECTORY + "/prometheus.yml");
         promtool(directory, "", "test", "rules", MonitoringFiles.DIRECTORY + "/alerts.test.yml");
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void theCasesCatchARuleThatExpectsALeaderOfAGossipShard() throws IOException {
         Files.writeString(
                 directory.resolve("alerts.yml"),

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-@Tag("integration")
+@Tag("release")
 class RehearsalTest {
     @Test
     void itGoesThroughAndLeavesNothingBehind(@TempDir Path directory) throws IOException {

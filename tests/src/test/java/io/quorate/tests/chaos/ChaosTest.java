@@ -36,6 +36,8 @@ class ChaosTest {
     private final long seed = Long.getLong("chaos.seed", new Random().nextLong());
 
     @Test
+    @Tag("faults")
+    @Tag("engines")
     void historyIsLinearizableAndNothingAcknowledgedIsLost() throws Exception {
         runAndCheck(Role.VOTER);
     }
@@ -73,6 +75,7 @@ class ChaosTest {
 
     /** Followers that are cut off answer such reads with what they have: the same clients, faults and check must find it. */
     @Test
+    @Tag("faults")
     void eventualReadsTakenForLinearizableAreFound() throws Exception {
         ChaosRun run = new ChaosRun(
                 "control",

@@ -31,6 +31,7 @@ class GossipFaultsTest {
     }
 
     @Test
+    @Tag("faults")
     void bothSidesOfAPartitionTakeWritesAndConverge() throws Exception {
         List<NodeNetwork.Link> links = Stream.of(2, 3)
                 .flatMap(other -> Stream.of(new NodeNetwork.Link(1, other), new NodeNetwork.Link(other, 1)))

@@ -30,6 +30,7 @@ class GossipPowerLossTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"xfs", "ext4"})
+    @Tag("faults")
     void acknowledgedWritesSurviveAndNoIncrementCountsTwice(String fileSystem) throws Exception {
         Report report = Report.begin("gossip-power-" + fileSystem, 0);
         try (PoweredCluster powered =

@@ -60,7 +60,9 @@ class KillTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("chaos")
+    @Tag("faults")
+    @Tag("engines")
     void acknowledgedEntriesSurviveTwoKillsOfAllThreeAtOnce() throws Exception {
         survives(2, (admin, kill) -> List.of(1, 2, 3));
     }

@@ -88,7 +88,6 @@ class AdmissionTest {
                         new InProcessCluster(place, List.of(() -> new Ledger(gate)), AdmissionTest::slowToGiveUp);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            cluster.host("n1").leadFirst(shard.groupId());
             HostedShard leader = cluster.leader(shard);
             LeaderEpoch epoch = new LeaderEpoch(leader);
             List<CompletableFuture<AppendOutcome>> appends = new ArrayList<>();
@@ -145,7 +144,6 @@ class AdmissionTest {
                         new InProcessCluster(directory, List.of(() -> new Ledger(gate)), AdmissionTest::twoAtOnce);
                 ApplyGate opened = gate) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
-            cluster.host("n1").leadFirst(shard.groupId());
             String node = cluster.awaitLeader(shard);
             HostedShard leader = cluster.shard(node, shard);
             List<CompletableFuture<AppendOutcome>> handed =

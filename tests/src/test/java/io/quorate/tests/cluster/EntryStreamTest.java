@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -125,7 +126,6 @@ class EntryStreamTest {
                         .withSendDelay(sendDelay)));
         List.of("n1", "n2").forEach(node -> cluster.intercept(node, new FollowerPort()));
         shard = cluster.found(voters, "s1", Ledger.NAME);
-        cluster.host("n1").leadFirst(shard.groupId());
         appendUntilOnFrames();
     }
 
@@ -209,8 +209,8 @@ class EntryStreamTest {
         start(2, Duration.ofHours(1), Duration.ZERO);
         List<ShardDescriptor> shards = new ArrayList<>();
         for (int i = 0; i < 68; i++) {
-            shards.add(cluster.bootstrap(2, "more" + i, Ledger.NAME));
-            cluster.host("n" + (1 + i % 2)).leadFirst(shards.get(i).groupId());
+            List<Peer> members = List.of(cluster.peer("n" + (1 + i % 2)), cluster.peer("n" + (2 - i % 2)));
+            shards.add(cluster.openEverywhere("more" + i, Ledger.NAME, members));
         }
         List<HostedShard> leaders = shards.stream().map(cluster::leader).toList();
         LogRecord entry = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));

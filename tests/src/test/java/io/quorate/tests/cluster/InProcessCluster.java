@@ -124,9 +124,8 @@ public final class InProcessCluster implements AutoCloseable {
     private ShardDescriptor openEverywhere(ShardDescriptor shard) {
         ShardDescriptor descriptor = shard.withConsensus(consensus);
         descriptor.peers().forEach(peer -> found(peer.id().node().value(), descriptor));
-        if (!consensus.equals(Consensus.RAFT)) { // as 'shards create' does; a new Paxos group waits long for it
-            host(descriptor.voters().get(0).id().node().value()).leadFirst(descriptor.groupId());
-        }
+        // The first voter leads, as after 'shards create'. This saves the wait for an election timeout.
+        host(descriptor.voters().get(0).id().node().value()).leadFirst(descriptor.groupId());
         return descriptor;
     }
 
@@ -275,8 +274,13 @@ public final class InProcessCluster implements AutoCloseable {
                 .orElseThrow();
     }
 
+    /** Stops the nodes side by side, since each waits about a second for Ratis' log. */
     @Override
     public void close() {
-        List.copyOf(running.keySet()).forEach(this::stop);
+        CompletableFuture.allOf(runningNodes().stream()
+                        .map(node -> CompletableFuture.runAsync(
+                                () -> stop(node), work -> new Thread(work, "stops-" + node).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 }

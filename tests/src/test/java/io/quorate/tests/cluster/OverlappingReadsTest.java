@@ -47,7 +47,6 @@ class OverlappingReadsTest {
                 config ->
                         config.withRaft(config.raft().withElectionTimeout(Duration.ofHours(1), Duration.ofHours(2))))) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            cluster.host("n1").leadFirst(shard.groupId());
             List<HostedShard> replicas = cluster.runningNodes().stream()
                     .map(node -> cluster.shard(node, shard))
                     .toList();

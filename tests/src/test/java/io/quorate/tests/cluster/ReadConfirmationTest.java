@@ -50,7 +50,6 @@ class ReadConfirmationTest {
             cluster.intercept("n2", second);
             cluster.intercept("n3", third);
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
-            cluster.host("n1").leadFirst(shard.groupId());
             leader = cluster.leader(shard);
             write();
             Replicas.awaitSameLsn(cluster, shard);

@@ -84,7 +84,6 @@ class SendDelayTest {
                         .withSendDelay(delay)));
         List.of("n1", "n2", "n3").forEach(node -> cluster.intercept(node, counter(node)));
         shard = cluster.found(3, "s1", Ledger.NAME);
-        cluster.host("n1").leadFirst(shard.groupId());
         Awaitility.await("all have heard the leader").atMost(PATIENCE).until(() -> cluster.runningNodes().stream()
                 .allMatch(node -> cluster.shard(node, shard).status().leader().isPresent()));
         for (int i = 1; i < APPENDS; i++) {

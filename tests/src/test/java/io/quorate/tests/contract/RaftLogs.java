@@ -37,11 +37,8 @@ final class RaftLogs implements AutoCloseable {
         return config.withRaft(config.raft().withElectionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(5)));
     }
 
-    /** One member campaigns at once, as after {@code shards create}, so that the first election does not wait for a timeout. */
     private ShardDescriptor bootstrap(String name, List<Peer> members) {
-        ShardDescriptor shard = cluster.openEverywhere(name, Ledger.NAME, members);
-        cluster.host("n1").leadFirst(shard.groupId());
-        return shard;
+        return cluster.openEverywhere(name, Ledger.NAME, members);
     }
 
     List<ReplicatedLog> replicas() {

@@ -4,6 +4,7 @@ import static io.quorate.wal.log.Bytes.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -63,7 +64,7 @@ class AuditSubscriptionTest extends PoisonedShard {
     }
 
     private static void deliver(Subscription subscription, Lsn last) {
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> subscription.deliver() && subscription.delivered().compareTo(last) >= 0);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
@@ -40,7 +41,7 @@ class CheckpointTransferTest {
     private Path directory;
 
     private ClusterAdmin admin() {
-        return new ClusterAdmin(List.of(first), Optional.empty(), Nodes.PATIENCE, line -> {});
+        return new ClusterAdmin(List.of(first), Optional.empty(), LocalCluster.TIMEOUT, line -> {});
     }
 
     private void writeCheckpoint(ClusterAdmin admin) {
@@ -118,7 +119,7 @@ class CheckpointTransferTest {
             String other = SuiteEngine.isRaft()
                     ? "to " + n2.identity().peer()
                     : "from " + n1.identity().peer();
-            String problem = await().atMost(Nodes.PATIENCE)
+            String problem = await().atMost(LocalCluster.TIMEOUT)
                     .ignoreException(NoSuchElementException.class)
                     .until(() -> replica(active).status().health().orElse(""), text -> text.contains("transfer"));
             assertThat(problem).contains("checkpoint transfer " + other, file.getFileName() + "");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
@@ -32,14 +33,14 @@ class ClusterFoundingTest {
     Path directory;
 
     private final List<String> addresses = new ArrayList<>();
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterId cluster;
 
     @BeforeEach
     void foundOnThree() throws IOException {
-        nodes = new Nodes(directory, node -> new Ledger());
+        nodes = LocalCluster.embedded(directory, node -> new Ledger());
         for (String node : List.of("n1", "n2", "n3")) {
-            addresses.add(nodes.start(node));
+            addresses.add(nodes.start(node).address());
         }
         cluster = init(3, addresses);
     }
@@ -50,7 +51,7 @@ class ClusterFoundingTest {
     }
 
     private static ClusterAdmin admin(List<String> seeds) {
-        return new ClusterAdmin(seeds, Optional.empty(), Nodes.PATIENCE, line -> {});
+        return new ClusterAdmin(seeds, Optional.empty(), LocalCluster.TIMEOUT, line -> {});
     }
 
     private static ClusterId init(int voters, List<String> seeds) {
@@ -82,7 +83,7 @@ class ClusterFoundingTest {
     void aRepetitionWithTheSameFoundersIsHarmlessAndTakesInWhoIsNamedBehindThem() throws IOException {
         assertThat(init(3, addresses)).isEqualTo(cluster);
         List<String> four = new ArrayList<>(addresses);
-        four.add(nodes.start("n4"));
+        four.add(nodes.start("n4").address());
         assertThat(init(3, four)).isEqualTo(cluster);
         assertFoundedNothing("n4");
         try (ClusterAdmin admin = admin(four)) {
@@ -92,7 +93,7 @@ class ClusterFoundingTest {
 
     @Test
     void aNewNodeNamedFirstDoesNotFoundTheMetadataAnew() throws IOException {
-        String fourth = nodes.start("n4");
+        String fourth = nodes.start("n4").address();
         assertRefused(1, fourth, addresses.get(0), addresses.get(1));
         assertRefused(3, fourth, addresses.get(0), addresses.get(1));
         assertThat(nodes.node("n4").identity().cluster()).isEmpty();
@@ -102,8 +103,8 @@ class ClusterFoundingTest {
 
     @Test
     void otherMembersOfTheClusterDoNotFoundTheMetadataAnew() throws IOException {
-        String fourth = nodes.start("n4");
-        String fifth = nodes.start("n5");
+        String fourth = nodes.start("n4").address();
+        String fifth = nodes.start("n5").address();
         try (ClusterAdmin admin = admin(addresses)) {
             ShardId shard = new ShardId("s1");
             admin.createShard(shard, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());

@@ -3,18 +3,18 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.quorate.cli.process.FreePorts;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.NodeStarter;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.ShardVerification.Replica;
 import io.quorate.statemachine.host.ShardVerification.Result;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -34,21 +34,16 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.IntStream;
 
 /** Three nodes that keep no log before a checkpoint, and whose stores and disks a test may tamper with. */
-final class ComparedNodes implements AutoCloseable {
+final class ComparedNodes extends LocalCluster {
     final ClusterAdmin admin;
-    private final Path directory;
-    private final List<String> addresses =
-            FreePorts.pick(3).stream().map(port -> "127.0.0.1:" + port).toList();
-    private final Map<Integer, QuorateNode> running = new TreeMap<>();
-    private final Map<Path, StateStore> stores = new ConcurrentHashMap<>();
+    private final Map<Path, StateStore> stores;
 
-    /** A key-value store that also writes the number of its node, which no correct application may do. */
-    private record Impure(int node) implements Application {
+    /** A key-value store that also writes the name of its node, which no correct application may do. */
+    private record Impure(String node) implements Application {
         @Override
         public String name() {
             return "impure";
@@ -56,7 +51,7 @@ final class ComparedNodes implements AutoCloseable {
 
         @Override
         public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
-            transaction.put(Bytes.utf8("node"), Bytes.utf8("n" + node));
+            transaction.put(Bytes.utf8("node"), Bytes.utf8(node));
             return new KvApplication().apply(entry, transaction);
         }
 
@@ -67,55 +62,51 @@ final class ComparedNodes implements AutoCloseable {
     }
 
     ComparedNodes(Path directory) throws IOException {
-        this.directory = directory;
-        start(1, 2, 3);
-        admin = new ClusterAdmin(addresses, Optional.empty(), Nodes.PATIENCE, line -> {});
+        this(directory, new ConcurrentHashMap<>());
+    }
+
+    private ComparedNodes(Path directory, Map<Path, StateStore> stores) throws IOException {
+        super(directory, NodeStarter.embedded((spec, node) -> configure(node, stores)));
+        this.stores = stores;
+        startAll(3);
+        admin = admin();
         admin.init(3);
     }
 
-    void start(int... nodes) throws IOException {
+    private static void configure(NodeBuilder node, Map<Path, StateStore> stores) {
         RatisSettings lan = RatisSettings.lan();
+        StateStoreFactory rocks = new RocksDbStateStoreFactory(RocksDbMemory.lan());
+        node.applications(ApplicationCatalog.of(
+                        List.of(KvApplication::new, () -> new Impure(node.node().value()))))
+                .raft(new RatisSettings(
+                        lan.electionTimeoutMin(),
+                        lan.electionTimeoutMax(),
+                        lan.segmentBytes(),
+                        lan.writeBufferBytes(),
+                        lan.appenderBytes(),
+                        lan.cachedSegmentBytes(),
+                        0,
+                        0,
+                        lan.batches(),
+                        lan.sendDelay()))
+                .stores((live, checkpoint) -> {
+                    stores.put(live, rocks.open(live, checkpoint));
+                    return stores.get(live);
+                });
+    }
+
+    void start(int... nodes) throws IOException {
         for (int node : nodes) {
-            StateStoreFactory rocks = new RocksDbStateStoreFactory(RocksDbMemory.lan());
-            running.put(
-                    node,
-                    QuorateNode.builder("n" + node, address(node), data(node))
-                            .applications(ApplicationCatalog.of(List.of(KvApplication::new, () -> new Impure(node))))
-                            .raft(new RatisSettings(
-                                    lan.electionTimeoutMin(),
-                                    lan.electionTimeoutMax(),
-                                    lan.segmentBytes(),
-                                    lan.writeBufferBytes(),
-                                    lan.appenderBytes(),
-                                    lan.cachedSegmentBytes(),
-                                    0,
-                                    0,
-                                    lan.batches(),
-                                    lan.sendDelay()))
-                            .stores((live, checkpoint) -> {
-                                stores.put(live, rocks.open(live, checkpoint));
-                                return stores.get(live);
-                            })
-                            .start());
+            start(node);
         }
     }
 
     void stop(int... nodes) throws IOException {
-        for (int node : nodes) {
-            running.remove(node).close();
-        }
-    }
-
-    String address(int node) {
-        return addresses.get(node - 1);
-    }
-
-    Path data(int node) {
-        return directory.resolve("n" + node);
+        stopAll(IntStream.of(nodes).mapToObj(node -> "n" + node).toList());
     }
 
     LogStatus status(int node, ShardId shard) {
-        return running.get(node).host().orElseThrow().find(shard).orElseThrow().status();
+        return shard("n" + node, shard).status();
     }
 
     StateStore store(int node, ShardId shard) {
@@ -127,19 +118,14 @@ final class ComparedNodes implements AutoCloseable {
         return new ShardId(name);
     }
 
-    QuorateClient client() {
-        return QuorateClient.create(
-                ClientConfig.of(addresses.toArray(String[]::new)).withTimeout(Nodes.PATIENCE));
-    }
-
     /** Writes a key, and waits until all running nodes have applied it. */
     void put(ShardId shard, String key) {
         try (QuorateClient client = client()) {
             KvClient.of(client.shard(shard)).put(Bytes.utf8(key), Bytes.utf8(key));
         }
-        await().atMost(Nodes.PATIENCE)
-                .until(() -> running.keySet().stream()
-                                .map(node -> status(node, shard).applied())
+        await().atMost(TIMEOUT)
+                .until(() -> running().keySet().stream()
+                                .map(node -> shard(node, shard).status().applied())
                                 .distinct()
                                 .count()
                         == 1);
@@ -150,7 +136,7 @@ final class ComparedNodes implements AutoCloseable {
     }
 
     void awaitEqual(ShardId shard) {
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(TIMEOUT)
                 .untilAsserted(() -> assertThat(admin.verify(shard)).matches(found -> found.result() == Result.EQUAL));
     }
 
@@ -171,8 +157,6 @@ final class ComparedNodes implements AutoCloseable {
     @Override
     public void close() throws IOException {
         admin.close();
-        for (QuorateNode node : running.values()) {
-            node.close();
-        }
+        super.close();
     }
 }

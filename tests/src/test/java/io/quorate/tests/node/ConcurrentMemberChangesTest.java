@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -42,15 +43,13 @@ class ConcurrentMemberChangesTest {
     @TempDir
     private static Path directory;
 
-    private static Nodes nodes;
+    private static LocalCluster nodes;
     private static ClusterAdmin admin;
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new Nodes(directory, name -> new LogApplication());
-        for (String name : List.of("n1", "n2", "n3")) {
-            nodes.start(name);
-        }
+        nodes = LocalCluster.embedded(directory, name -> new LogApplication());
+        nodes.startAll(3);
         admin = nodes.admin();
         admin.init(1);
     }
@@ -76,7 +75,7 @@ class ConcurrentMemberChangesTest {
     /** A caller that lets the rival act once, when it first reports a line with this text. */
     private static ClusterAdmin interruptedAt(String text, Runnable rival) {
         AtomicBoolean done = new AtomicBoolean();
-        return new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, line -> {
+        return new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, line -> {
             if (line.contains(text) && done.compareAndSet(false, true)) {
                 rival.run();
             }
@@ -132,7 +131,7 @@ class ConcurrentMemberChangesTest {
         ShardId shard = create("readmit", N1);
         // The first half of a removal: the peer is out, and its replica is not deleted yet.
         Runnable removal = () -> membership(shard)
-                .remove(nodes.node("n2").identity().peer(), Nodes.PATIENCE)
+                .remove(nodes.node("n2").identity().peer(), LocalCluster.TIMEOUT)
                 .join();
         admin.addPeer(shard, nodes.address("n2"), Role.OBSERVER);
 
@@ -152,7 +151,7 @@ class ConcurrentMemberChangesTest {
             assertChanged(() -> removing.removePeer(shard, N2));
         }
 
-        assertThat(nodes.node("n2").host().orElseThrow().find(shard)).isPresent();
+        assertThat(nodes.host("n2").find(shard)).isPresent();
     }
 
     @Test
@@ -199,10 +198,10 @@ class ConcurrentMemberChangesTest {
 
         for (ThrowingCallable change : List.<ThrowingCallable>of(
                 () -> membership(shard)
-                        .remove(second, stale.peers(), Nodes.PATIENCE)
+                        .remove(second, stale.peers(), LocalCluster.TIMEOUT)
                         .join(),
                 () -> membership(shard)
-                        .put(stale.on(N2).orElseThrow().withRole(Role.VOTER), stale.peers(), Nodes.PATIENCE)
+                        .put(stale.on(N2).orElseThrow().withRole(Role.VOTER), stale.peers(), LocalCluster.TIMEOUT)
                         .join())) {
             assertThatThrownBy(change).cause().isInstanceOfSatisfying(MembershipException.class, e -> assertThat(
                             e.fate())
@@ -212,6 +211,6 @@ class ConcurrentMemberChangesTest {
     }
 
     private static Membership membership(ShardId shard) {
-        return nodes.node("n1").host().orElseThrow().find(shard).orElseThrow().membership();
+        return nodes.shard("n1", shard).membership();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.command.Main;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
@@ -43,13 +44,13 @@ class DamagedDirectoryTest {
     @TempDir
     Path directory;
 
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
     private QuorateClient client;
 
     @BeforeEach
     void found() throws IOException {
-        nodes = new Nodes(directory, name -> new Ledger());
+        nodes = LocalCluster.embedded(directory, name -> new Ledger());
         for (String name : List.of("n1", "n2", VICTIM)) {
             nodes.start(name);
         }
@@ -128,13 +129,7 @@ class DamagedDirectoryTest {
         Path table = one(checkpoints, file -> file.toString().endsWith(".sst"));
         flip(table);
         nodes.start(VICTIM);
-        String said = nodes.node(VICTIM)
-                .host()
-                .orElseThrow()
-                .shards()
-                .damaged()
-                .reasons()
-                .get(Orders.SHARD.value());
+        String said = nodes.host(VICTIM).shards().damaged().reasons().get(Orders.SHARD.value());
         assertThat(said).contains("checkpoint file " + table + " has checksum");
         Orders.put(client, KEYS + 1);
         command("repair");
@@ -147,7 +142,7 @@ class DamagedDirectoryTest {
     private void command(String... words) {
         StringWriter said = new StringWriter();
         List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--server", nodes.address("n1"), "--timeout", Nodes.PATIENCE.toSeconds() + "s"));
+        all.addAll(List.of("--server", nodes.address("n1"), "--timeout", LocalCluster.TIMEOUT.toSeconds() + "s"));
         int exit = Main.commandLine(new PrintWriter(said, true), new PrintWriter(said, true))
                 .execute(all.toArray(String[]::new));
         assertThat(exit).as(said.toString()).isZero();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
@@ -30,6 +31,7 @@ import io.quorate.wal.slot.SlotCommand.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -55,16 +57,15 @@ class DroppedVersionTest {
 
     private final Map<String, VersionMarks> builds = new ConcurrentHashMap<>();
     private Consensus engine;
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
 
     /** Creates the shard on the given members at version 1, and then deploys the build with both versions. */
     private void start(String consensus, boolean ownState, String members) throws IOException {
         engine = Consensus.of(consensus);
-        nodes = new Nodes(directory, node -> builds.getOrDefault(node, FIRST).application(ownState));
-        for (String node : members.split(" ")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(
+                directory, node -> builds.getOrDefault(node, FIRST).application(ownState));
+        nodes.startAll(List.of(members.split(" ")));
         admin = nodes.admin();
         admin.init(1);
         admin.typed()
@@ -81,9 +82,7 @@ class DroppedVersionTest {
 
     private void deploy(VersionMarks build, String names) throws IOException {
         for (String node : names.split(" ")) {
-            if (nodes.node(node) != null) {
-                nodes.stop(node);
-            }
+            nodes.stop(node);
             builds.put(node, build);
             nodes.start(node);
         }
@@ -96,21 +95,21 @@ class DroppedVersionTest {
     }
 
     private Upgrade upgrade() {
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> admin.typed().surveyVersions(SHARD).silent().isEmpty());
         return admin.typed().upgradeShard(SHARD, OptionalInt.of(2), false);
     }
 
     private HostedShard replica(String node, ShardId shard) {
-        return nodes.node(node).host().orElseThrow().find(shard).orElseThrow();
+        return nodes.shard(node, shard);
     }
 
     private void awaitMarks(ShardId shard, String names, String marks) {
         for (String node : names.split(" ")) {
-            await().atMost(Nodes.PATIENCE).ignoreExceptions().untilAsserted(() -> {
+            await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
                 HostedShard replica = replica(node, shard);
                 assertThat(replica.status().health()).as(node).isEmpty();
-                assertThat(replica.query(Bytes.EMPTY, ReadConsistency.EVENTUAL, Nodes.PATIENCE)
+                assertThat(replica.query(Bytes.EMPTY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
                                 .join()
                                 .value()
                                 .utf8())
@@ -170,10 +169,10 @@ class DroppedVersionTest {
             throws IOException {
         start(consensus, ownState, "n1 n2 n3");
         awaitMarks(SHARD, "n3", "1");
-        replica("n3", SHARD).checkpoint(Nodes.PATIENCE).join();
+        replica("n3", SHARD).checkpoint(LocalCluster.TIMEOUT).join();
         deploy(new VersionMarks(1, 2, true), "n3");
         write();
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> replica("n3", SHARD).status().health().isPresent());
 
         assertThat(upgrade().stillNeeded()).containsExactly(new VersionNeed(SHARD, Holder.MEMBER, "n3", 1, 2, true));
@@ -184,7 +183,7 @@ class DroppedVersionTest {
         write();
         deploy(SECOND, "n3");
         awaitMarks(SHARD, "n3", "112");
-        await("n3 answers again").atMost(Nodes.PATIENCE).until(() -> admin.typed().versionNeeds().stream()
+        await("n3 answers again").atMost(LocalCluster.TIMEOUT).until(() -> admin.typed().versionNeeds().stream()
                 .allMatch(VersionNeed::known));
         assertThat(admin.typed().versionNeeds()).isEmpty();
         deploy(SECOND, "n3");
@@ -198,11 +197,11 @@ class DroppedVersionTest {
             throws IOException {
         start(consensus, ownState, "n1");
         awaitMarks(SHARD, "n1", "1");
-        replica("n1", SHARD).checkpoint(Nodes.PATIENCE).join();
+        replica("n1", SHARD).checkpoint(LocalCluster.TIMEOUT).join();
         write();
 
         deploy(SECOND, "n1");
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(admin.problems(SHARD).toString())
                         .contains("supports apply versions 2", "run a build that has apply version 1"));
 
@@ -248,14 +247,14 @@ class DroppedVersionTest {
                 .allMatch(shard -> shard.isWhole());
 
         admin.typed().changeSlot(SHARD, SlotCommand.of(Operation.RESUME, "behind"));
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> replica("n1", standby).status().versions().applyVersion() == 2);
         Lsn last = write();
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(admin.typed().versionNeeds())
                         .extracting(VersionNeed::holder)
                         .containsExactly(Holder.ARCHIVE));
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> awaitArchived(place, last).manifest().newestBase().compareTo(early) > 0);
 
         deploy(SECOND, "n1");
@@ -267,7 +266,7 @@ class DroppedVersionTest {
     }
 
     private static Archive awaitArchived(Path place, Lsn lsn) {
-        return await().atMost(Nodes.PATIENCE)
+        return await().atMost(LocalCluster.TIMEOUT)
                 .until(
                         () -> Archive.find(new DirectoryArchiveStore(place))
                                 .filter(found -> found.manifest().end().compareTo(lsn) >= 0),

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
@@ -41,12 +42,10 @@ class FirstLeadersTest {
 
     @Test
     void theFirstMemberOfAShardLeadsIt() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger())) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin =
-                    new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, line -> {})) {
+                    new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, line -> {})) {
                 admin.init(3);
                 int asMeant = 0;
                 for (int number = 1; number <= SHARDS; number++) {

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.topology.NodeId;
@@ -25,11 +26,9 @@ class FormerVoterTest {
 
     @Test
     void itIsAddedAlthoughItClosesItselfAfterItWasOpenedForThat(@TempDir Path directory) throws IOException {
-        try (Daemons nodes = new Daemons(directory, node -> new Ledger(entry -> {}))) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
-            Runnable awaitClosed = () -> await().atMost(Daemons.PATIENCE).until(() -> nodes.shard("n3", SHARD)
+        try (LocalCluster nodes = LocalCluster.daemons(directory, node -> new Ledger(entry -> {}))) {
+            nodes.startAll(3);
+            Runnable awaitClosed = () -> await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.shard("n3", SHARD)
                     .status()
                     .health()
                     .toString()
@@ -42,7 +41,7 @@ class FormerVoterTest {
             try (ClusterAdmin admin = new ClusterAdmin(
                     List.of(nodes.address("n1"), nodes.address("n2"), nodes.address("n3")),
                     Optional.empty(),
-                    Daemons.PATIENCE,
+                    LocalCluster.TIMEOUT,
                     slowAddition)) {
                 admin.init(3);
                 nodes.stop("n3");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
@@ -54,21 +55,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 class GossipShardTest {
     private static final ShardId CARTS = new ShardId("carts");
     private static final Bytes KEY = Bytes.utf8("counter");
-    private static final Duration TIMEOUT = Nodes.PATIENCE;
+    private static final Duration TIMEOUT = LocalCluster.TIMEOUT;
     private static final List<String> ALL = List.of("n1", "n2", "n3");
 
     @TempDir
     Path directory;
 
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new Nodes(directory, name -> new LogApplication());
-        for (String name : ALL) {
-            nodes.start(name);
-        }
+        nodes = LocalCluster.embedded(directory, name -> new LogApplication());
+        nodes.startAll(ALL);
         admin = nodes.admin();
         admin.init(3);
         admin.createShard(CARTS, "kv", List.of(), 3, Consensus.GOSSIP);
@@ -81,7 +80,7 @@ class GossipShardTest {
     }
 
     private HostedShard replica(String name) {
-        return nodes.node(name).host().orElseThrow().find(CARTS).orElseThrow();
+        return nodes.shard(name, CARTS);
     }
 
     private CompletableFuture<AppendOutcome> increment(String name, WriteConcern concern, Duration timeout) {
@@ -158,7 +157,7 @@ class GossipShardTest {
     void replicasAreRemovedWipedAndAddedWithoutLosingAWrite() throws IOException {
         write(ALL, 100, WriteConcern.ONE);
         admin.removePeer(CARTS, new NodeId("n3"));
-        assertThat(nodes.node("n3").host().orElseThrow().find(CARTS)).isEmpty();
+        assertThat(nodes.host("n3").find(CARTS)).isEmpty();
         write(List.of("n1", "n2"), 50, WriteConcern.ALL);
         admin.addPeer(CARTS, nodes.address("n3"), true);
         write(ALL, 100, WriteConcern.ALL);
@@ -169,8 +168,8 @@ class GossipShardTest {
         nodes.stop("n2");
         DurableFiles.deleteTree(directory.resolve("n2"));
         admin.removePeer(CARTS, new NodeId("n2"));
-        admin.addPeer(CARTS, nodes.start("n2"), true);
-        assertThat(nodes.node("n2").host().orElseThrow().find(CARTS)).isPresent();
+        admin.addPeer(CARTS, nodes.start("n2").address(), true);
+        assertThat(nodes.host("n2").find(CARTS)).isPresent();
         assertThat(directory.resolve("n2").resolve("checkpoints"))
                 .as("the logs were collected, so it got a checkpoint")
                 .isNotEmptyDirectory();
@@ -261,9 +260,8 @@ class GossipShardTest {
         nodes.start("n2");
         admin.removePeer(CARTS, new NodeId("n3"));
 
-        String address = nodes.start("n3");
-        Supplier<Optional<HostedShard>> served =
-                () -> nodes.node("n3").host().orElseThrow().find(CARTS);
+        String address = nodes.start("n3").address();
+        Supplier<Optional<HostedShard>> served = () -> nodes.host("n3").find(CARTS);
         Optional<HostedShard> removed = served.get();
         AdminPause.beforeChange(admin, step, () -> await().atMost(TIMEOUT)
                 .until(() -> removed.isEmpty() || !served.get().equals(removed)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.codahale.metrics.Gauge;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
@@ -77,8 +78,8 @@ class IdleShardsTest {
         }
     }
 
-    private static ShardHost host(Nodes nodes, String name) {
-        return nodes.node(name).host().orElseThrow().shards();
+    private static ShardHost host(LocalCluster nodes, String name) {
+        return nodes.host(name).shards();
     }
 
     private static List<ShardId> active(ShardHost host) {
@@ -89,15 +90,13 @@ class IdleShardsTest {
     }
 
     private static void eventually(ThrowingRunnable check) {
-        await().atMost(Nodes.PATIENCE).ignoreExceptions().untilAsserted(check);
+        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(check);
     }
 
     @Test
     void idleReplicasKeepTheirDeadlinesFencesAndData() throws IOException {
-        try (Nodes nodes = new Nodes(directory, name -> new Register())) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Register())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(3);
@@ -137,7 +136,7 @@ class IdleShardsTest {
         eventually(() -> assertThat(SHARDS)
                 .map(shard -> host.find(shard)
                         .orElseThrow()
-                        .query(KEY, ReadConsistency.EVENTUAL, Nodes.PATIENCE)
+                        .query(KEY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
                         .join()
                         .value())
                 .containsOnly(value));
@@ -149,7 +148,7 @@ class IdleShardsTest {
                 .orElseThrow()
                 .readBarrier(new ReadConsistency.Session(new Lsn(1000)), Duration.ofSeconds(6));
         assertThat(active(host)).contains(SHARDS.get(0));
-        assertThatThrownBy(() -> read.get(Nodes.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThatThrownBy(() -> read.get(LocalCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .hasCauseInstanceOf(ReadUnavailableException.class);
     }
 

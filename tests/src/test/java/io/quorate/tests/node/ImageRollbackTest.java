@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
@@ -53,7 +54,7 @@ class ImageRollbackTest {
                 .toList();
         put("early");
         nodes.stop(2, 3);
-        Nodes.image(nodes.data(2), directory.resolve("image"));
+        DiskImage.copy(nodes.data(2), directory.resolve("image"));
         nodes.start(2);
         shards.forEach(shard -> nodes.admin.transferLeadership(shard, new NodeId("n1")));
         put("paid");
@@ -87,7 +88,8 @@ class ImageRollbackTest {
         nodes.start(1);
 
         for (ShardId shard : shards) {
-            await().atMost(Nodes.PATIENCE).until(() -> nodes.setAside(1, shard).size() == 1);
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> nodes.setAside(1, shard).size() == 1);
             SetAsideReplica kept = nodes.setAside(1, shard).get(0);
             assertThat(kept.reason()).contains("its log has forked");
             assertThat(new SetAsideDirectory(nodes.data(1))
@@ -111,7 +113,7 @@ class ImageRollbackTest {
         put("common");
         nodes.stop(2, 3);
         DurableFiles.deleteTree(directory.resolve("image"));
-        Nodes.image(nodes.data(2), directory.resolve("image"));
+        DiskImage.copy(nodes.data(2), directory.resolve("image"));
         nodes.start(2);
         for (String leader : List.of("n1", "n2", "n1", "n2", "n1", "n2", "n1")) {
             nodes.admin.transferLeadership(raft, new NodeId(leader));
@@ -121,12 +123,12 @@ class ImageRollbackTest {
         rollBack();
         nodes.start(2, 3);
         assertThat(has(raft, "late")).isFalse();
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.status(2, raft).appliedIndex()
                         == nodes.status(3, raft).appliedIndex());
         nodes.start(1);
 
-        await().atMost(Nodes.PATIENCE).until(() -> nodes.status(1, raft).leads());
+        await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.status(1, raft).leads());
         nodes.put(raft, "after");
         assertThat(has(raft, "late")).isTrue();
         assertThat(Stream.of(1, 2, 3).flatMap(node -> nodes.setAside(node, raft).stream()))
@@ -148,7 +150,7 @@ class ImageRollbackTest {
 
         for (ShardId shard : shards) {
             nodes.awaitEqual(shard);
-            await().atMost(Nodes.PATIENCE)
+            await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> nodes.status(2, shard).health().isEmpty());
         }
     }
@@ -178,7 +180,7 @@ class ImageRollbackTest {
         }
         nodes.stop(2, 3);
         for (int node : List.of(2, 3)) {
-            Nodes.image(nodes.data(node), directory.resolve("image" + node));
+            DiskImage.copy(nodes.data(node), directory.resolve("image" + node));
         }
         nodes.start(2, 3);
         nodes.stop(1);
@@ -195,11 +197,11 @@ class ImageRollbackTest {
         nodes.start(2);
         assertThat(nodes.status(2, shards.get(0)).health().orElseThrow()).contains("returned with less");
         nodes.start(3);
-        await().atMost(Nodes.PATIENCE).until(() -> Stream.of(2, 3)
+        await().atMost(LocalCluster.TIMEOUT).until(() -> Stream.of(2, 3)
                 .anyMatch(node ->
                         nodes.status(node, shards.get(0)).health().orElse("").contains("waits for a leader")));
         // Paxos voters can fetch what they lack from the observer.
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.status(2, shards.get(1)).applied().equals(acknowledged));
         assertThat(ReplicaComparisons.differing(nodes.data(1))).isZero();
     }

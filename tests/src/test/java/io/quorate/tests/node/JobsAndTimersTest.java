@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
@@ -106,7 +107,7 @@ class JobsAndTimersTest {
         }
 
         FencingToken awaitToken() {
-            return await().atMost(Nodes.PATIENCE)
+            return await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> token, Optional::isPresent)
                     .orElseThrow();
         }
@@ -154,14 +155,14 @@ class JobsAndTimersTest {
         }
     }
 
-    private static Heard listen(Nodes nodes, String node) {
+    private static Heard listen(LocalCluster nodes, String node) {
         Heard heard = new Heard();
         nodes.node(node).listen(SHARD, heard);
         return heard;
     }
 
-    private static HostedShard replica(Nodes nodes, ShardId shard) {
-        return nodes.node("n1").host().orElseThrow().find(shard).orElseThrow();
+    private static HostedShard replica(LocalCluster nodes, ShardId shard) {
+        return nodes.shard("n1", shard);
     }
 
     private static Object pending(HostedShard replica) {
@@ -175,7 +176,7 @@ class JobsAndTimersTest {
 
     @Test
     void aFormerLeadersJobChangesNothingAndTimersFireOnceAcrossItsFailure() throws IOException {
-        try (Nodes nodes = new Nodes(directory, name -> new Alarms())) {
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Alarms())) {
             Map<String, Heard> heard = new TreeMap<>();
             for (String node : List.of("n1", "n2", "n3")) {
                 nodes.start(node);
@@ -190,21 +191,21 @@ class JobsAndTimersTest {
                 ShardClient job = shard.fenced(heard.get("n1").awaitToken());
                 AppendOutcome first = job.idempotent(ONCE).appendAndWait(KEY);
                 assertThat(first).isInstanceOf(Committed.class);
-                replica(nodes, SHARD).checkpoint(Nodes.PATIENCE).join();
+                replica(nodes, SHARD).checkpoint(LocalCluster.TIMEOUT).join();
                 nodes.stop("n1");
                 assertThat(heard.get("n1").token).isEmpty();
-                assertThat(job.appendAndWait(KEY, WriteConcern.ONE, Nodes.PATIENCE))
+                assertThat(job.appendAndWait(KEY, WriteConcern.ONE, LocalCluster.TIMEOUT))
                         .isInstanceOfSatisfying(Rejected.class, stale -> assertThat(stale.reason())
                                 .isEqualTo(RejectReason.STALE_EPOCH));
 
                 nodes.start("n1");
                 Heard restarted = listen(nodes, "n1");
-                await().atMost(Nodes.PATIENCE)
+                await().atMost(LocalCluster.TIMEOUT)
                         .until(() -> !shard.queryAndWait(KEY).value().utf8().equals("0"));
                 admin.typed().transferLeadership(SHARD, new NodeId("n1"));
                 FencingToken again = restarted.awaitToken();
                 assertThat(shard.idempotent(ONCE).appendAndWait(KEY)).isEqualTo(first);
-                await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+                await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
                     assertThat(pending(replica(nodes, SHARD))).isEqualTo(0L);
                     assertThat(Collections.frequency(heard.get("n2").events, "timer"))
                             .isEqualTo(3000);
@@ -219,7 +220,7 @@ class JobsAndTimersTest {
 
     @Test
     void expiriesReachMirrorsAndOlderReadersAndGossipRefusesThem() throws IOException {
-        try (Nodes nodes = new Nodes(directory, name -> new Alarms())) {
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Alarms())) {
             nodes.start("n1");
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
@@ -231,13 +232,13 @@ class JobsAndTimersTest {
                 KvClient kv = KvClient.of(client.shard(SHARD));
                 KvClient.of(client.shard(SHARD).idempotent(ONCE)).put(LASTING, KEY, HOUR);
                 kv.put(KEY, KEY, Duration.ofMillis(1));
-                await().atMost(Nodes.PATIENCE).until(() -> kv.get(KEY).isEmpty());
+                await().atMost(LocalCluster.TIMEOUT).until(() -> kv.get(KEY).isEmpty());
 
                 KvClient mirrored = KvClient.of(client.shard(copy));
                 KvFilter all = new KvFilter(KvCommand.Write.class, Bytes.EMPTY);
                 KvMirror mirror = new KvMirror(new KvSource(admin, admin.find(SHARD), kv), mirrored, "m", all);
                 Subscription subscription = new Subscription(admin, SHARD, "m", all, mirror);
-                await().atMost(Nodes.PATIENCE).until(() -> !subscription.deliver());
+                await().atMost(LocalCluster.TIMEOUT).until(() -> !subscription.deliver());
                 assertThat(mirrored.get(LASTING)).isPresent();
                 assertThat(mirrored.get(KEY)).isEmpty();
 
@@ -254,7 +255,7 @@ class JobsAndTimersTest {
                             address,
                             LogOps.TAIL,
                             new LogOps.Tail(SHARD, new Lsn(1), Optional.empty(), 0, 0),
-                            Nodes.PATIENCE)
+                            LocalCluster.TIMEOUT)
                     .entries()
                     .stream()
                     .map(entry -> LogRecord.decode(entry.record(), 0))
@@ -265,7 +266,7 @@ class JobsAndTimersTest {
         }
     }
 
-    private static void assertGossipRefuses(Nodes nodes, ClusterAdmin admin, QuorateClient client) {
+    private static void assertGossipRefuses(LocalCluster nodes, ClusterAdmin admin, QuorateClient client) {
         ShardId gossip = new ShardId("gossip");
         admin.typed().createShard(gossip, "kv", List.of(), 1, Consensus.GOSSIP);
         ShardClient fenced = client.shard(gossip).fenced(listen(nodes, "n1").awaitToken());
@@ -279,10 +280,10 @@ class JobsAndTimersTest {
     /** The archive's cluster time is decades behind the wall clock, from which the standby's own clock starts. */
     @Test
     void timersOfARestoredShardKeepTheirRemainingTimeOnItsPromotedStandby() throws IOException {
-        try (Nodes first = new Nodes(directory.resolve("a"), name -> new Alarms());
-                Nodes second = new Nodes(directory.resolve("b"), name -> new Alarms())) {
+        try (LocalCluster first = LocalCluster.embedded(directory.resolve("a"), name -> new Alarms());
+                LocalCluster second = LocalCluster.embedded(directory.resolve("b"), name -> new Alarms())) {
             first.start("n1");
-            String address = second.start("n1");
+            String address = second.start("n1").address();
             Heard heard = listen(second, "n1");
             try (ClusterAdmin primary = first.admin();
                     ClusterAdmin standby = second.admin();
@@ -300,7 +301,7 @@ class JobsAndTimersTest {
                         .changeSlot(
                                 SHARD,
                                 new SlotCommand(SlotCommand.Operation.CREATE, "dr", Lsn.ZERO, 0, address, false));
-                await().atMost(Nodes.PATIENCE).until(() -> heard.events.contains("gap"));
+                await().atMost(LocalCluster.TIMEOUT).until(() -> heard.events.contains("gap"));
                 assertThat(heard.events).doesNotContain("gained");
 
                 standby.typed().promoteStandby(SHARD);
@@ -311,13 +312,13 @@ class JobsAndTimersTest {
                         .hasMessageContaining("STALE_EPOCH");
                 KvClient kv = KvClient.of(client.shard(SHARD));
                 kv.put(KEY, KEY, Duration.ofMillis(1));
-                await().atMost(Nodes.PATIENCE).until(() -> kv.get(KEY).isEmpty());
+                await().atMost(LocalCluster.TIMEOUT).until(() -> kv.get(KEY).isEmpty());
                 assertThat(kv.get(LASTING)).isPresent();
                 assertThat(KvClient.of(client.shard(SHARD).idempotent(ONCE))
                                 .put(LASTING, KEY, HOUR)
                                 .lsn())
                         .contains(new Lsn(2));
-                await().atMost(Nodes.PATIENCE)
+                await().atMost(LocalCluster.TIMEOUT)
                         .until(() -> pending(replica(second, SHARD)).equals(1L));
             }
         }
@@ -325,7 +326,7 @@ class JobsAndTimersTest {
 
     @Test
     void noIdempotencyKeyReachesALogThatAnOlderReplicaMayRead() throws IOException {
-        try (Nodes nodes = new Nodes(directory, name -> new Alarms())) {
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Alarms())) {
             nodes.start("n1");
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
@@ -354,7 +355,7 @@ class JobsAndTimersTest {
         ShardRecord reserved = restore.reserve(SHARD, List.of(), 1, SuiteEngine.consensus());
         restore.load(reserved);
         if (featureLevel < VersionSupport.EMBEDDING) { // A restore would raise the level, and a promotion does not.
-            await().atMost(Nodes.PATIENCE)
+            await().atMost(LocalCluster.TIMEOUT)
                     .ignoreExceptions()
                     .until(() -> admin.typed().promoteStandby(SHARD) != null);
         } else {

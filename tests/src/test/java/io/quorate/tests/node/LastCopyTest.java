@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.ClusterRecovery;
 import io.quorate.failover.recovery.ShardRebuild;
 import io.quorate.failover.repair.ClusterRepair;
@@ -81,7 +82,7 @@ class LastCopyTest {
     /** Leaves n1 stopped with the only copy of an acknowledged write, because n3 was away and n2 goes back to an image. */
     private void forkAfterPaid() throws IOException {
         nodes.stop(2, 3);
-        Nodes.image(nodes.data(2), directory.resolve("image"));
+        DiskImage.copy(nodes.data(2), directory.resolve("image"));
         nodes.start(2);
         put("paid");
         nodes.stop(1, 2);
@@ -181,7 +182,8 @@ class LastCopyTest {
         nodes.start(1);
         for (ShardId shard : shards) {
             nodes.admin.removePeer(shard, new NodeId("n1"));
-            await().atMost(Nodes.PATIENCE).until(() -> !nodes.setAside(1, shard).isEmpty());
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> !nodes.setAside(1, shard).isEmpty());
             assertThat(salvage(1, shard)).contains(shard + "-paid");
         }
     }
@@ -212,14 +214,15 @@ class LastCopyTest {
         damage(3, "third");
         nodes.start(1, 2, 3);
         for (ShardId shard : shards) {
-            await().atMost(Nodes.PATIENCE).until(() -> !nodes.setAside(1, shard).isEmpty());
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> !nodes.setAside(1, shard).isEmpty());
             ShardRebuild.Plan plan = rebuild.plan(shard);
             assertThat(plan.leftOut()).isZero();
             assertThat(rebuild.run(plan).failures()).isEmpty();
             assertServes(shard, "first", "second", "third");
             nodes.awaitEqual(shard);
         }
-        await().atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         NodeModules.calls(nodes.admin).everybody().setAside())
                 .isEmpty());
         assertThat(nodes.data(1).resolve("engines/paxos.damaged")).doesNotExist();

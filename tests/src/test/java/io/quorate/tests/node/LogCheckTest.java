@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.local.LogCheck;
 import io.quorate.cli.local.LogCheck.Held;
 import io.quorate.statemachine.client.QuorateClient;
@@ -35,8 +36,8 @@ class LogCheckTest {
     void anEntryThatIsLostOrAnotherOrElsewhereIsNotFound() throws IOException {
         List<Bytes> entries = Stream.of("one", "two", "three").map(Bytes::utf8).toList();
         Map<Integer, Lsn> acknowledged = new HashMap<>();
-        try (Nodes nodes = new Nodes(directory, node -> new LogApplication())) {
-            String address = nodes.start("n1");
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new LogApplication())) {
+            String address = nodes.start("n1").address();
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(1);

@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.ClusterRecovery;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
@@ -32,13 +33,17 @@ import org.awaitility.Awaitility;
 final class LossScenario implements AutoCloseable {
     static final Consensus PAXOS = Consensus.of("paxos");
 
-    final Nodes nodes;
+    final LocalCluster nodes;
     final ClusterAdmin admin;
     final QuorateClient client;
 
     LossScenario(Path directory, String names) throws IOException {
-        nodes = new Nodes(directory, name -> new LogApplication());
-        start(names);
+        this(LocalCluster.embedded(directory, name -> new LogApplication()), names);
+    }
+
+    LossScenario(LocalCluster nodes, String names) throws IOException {
+        this.nodes = nodes;
+        nodes.startAll(List.of(names.split(" ")));
         admin = nodes.admin();
         admin.init(ids(names).size());
         client = nodes.client();
@@ -55,9 +60,7 @@ final class LossScenario implements AutoCloseable {
     }
 
     void stop(String names) throws IOException {
-        for (NodeId node : ids(names)) {
-            nodes.stop(node.value());
-        }
+        nodes.stopAll(List.of(names.split(" ")));
     }
 
     ShardId create(String name, Consensus consensus, String members) {
@@ -67,7 +70,7 @@ final class LossScenario implements AutoCloseable {
     }
 
     RatisShardHost host(String node) {
-        return nodes.node(node).host().orElseThrow();
+        return nodes.host(node);
     }
 
     LogStatus status(String node, ShardId shard) {
@@ -91,7 +94,7 @@ final class LossScenario implements AutoCloseable {
         long index = admin.leader(shard).path("committedIndex").asLong();
         Awaitility.await()
                 .pollDelay(Duration.ZERO)
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> status(node, shard).appliedIndex() >= index);
     }

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -32,15 +33,13 @@ class MemberChangesTest {
     @TempDir
     Path directory;
 
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new Nodes(directory, node -> new Ledger());
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(directory, node -> new Ledger());
+        nodes.startAll(3);
         admin = nodes.admin();
         admin.init(3);
         admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
@@ -53,7 +52,7 @@ class MemberChangesTest {
     }
 
     private HostedShard replica(String node) {
-        return nodes.node(node).host().orElseThrow().find(SHARD).orElseThrow();
+        return nodes.shard(node, SHARD);
     }
 
     @Test
@@ -63,7 +62,7 @@ class MemberChangesTest {
         HostedShard sick = replica("n3");
         Divisions.close(sick, nodes.address("n3"));
         Awaitility.await("n3 says what is wrong")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> sick.status().health().isPresent());
 
         assertThatThrownBy(() -> admin.removePeer(SHARD, new NodeId("n2")))
@@ -100,7 +99,7 @@ class MemberChangesTest {
 
     @Test
     void anObserverWhoseAdditionWasBrokenOffVotesOnceItIsAddedAsAVoter() throws IOException {
-        nodes.letIn(admin, SHARD, "n4", Role.OBSERVER);
+        Newcomers.letIn(nodes, admin, SHARD, "n4", Role.OBSERVER);
 
         admin.addPeer(SHARD, nodes.address("n4"), true);
 
@@ -122,7 +121,7 @@ class MemberChangesTest {
                     .hasMessageContaining("n2 does not answer");
         }
 
-        HostedShard voter = nodes.node("n1").host().orElseThrow().find(lone).orElseThrow();
+        HostedShard voter = nodes.shard("n1", lone);
         assertThat(voter.status().peers())
                 .filteredOn(peer -> peer.role() == Role.VOTER)
                 .hasSize(1);

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvCommand;
@@ -45,7 +46,7 @@ class MutualTlsTest {
     /** What each node shows; changed to let one come back with another certificate. */
     private static final Map<String, TlsFiles> FILES = new ConcurrentHashMap<>();
 
-    private static Nodes nodes;
+    private static LocalCluster nodes;
     private static TlsFiles own;
     private static TlsFiles foreign;
 
@@ -57,10 +58,11 @@ class MutualTlsTest {
         }
         own = authority.sign("client");
         foreign = new Authority(directory, "another").sign("stranger");
-        nodes = new Nodes(directory, name -> new Ledger(), node -> Optional.of(FILES.get(node)));
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(
+                directory,
+                name -> new Ledger(),
+                node -> node.tls(FILES.get(node.node().value())));
+        nodes.startAll(3);
         try (ClusterAdmin admin = admin(own)) {
             admin.init(3);
             admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
@@ -73,7 +75,7 @@ class MutualTlsTest {
     }
 
     private static ClusterAdmin admin(TlsFiles files) {
-        return new ClusterAdmin(nodes.addresses(), Optional.of(files), Nodes.PATIENCE, line -> {});
+        return new ClusterAdmin(nodes.addresses(), Optional.of(files), LocalCluster.TIMEOUT, line -> {});
     }
 
     private static GrpcTlsConfig showing(TlsFiles shown, TlsFiles trusting) {
@@ -85,7 +87,7 @@ class MutualTlsTest {
     }
 
     private static ClientConfig config() {
-        return ClientConfig.of(nodes.addresses().toArray(String[]::new)).withTimeout(Nodes.PATIENCE);
+        return ClientConfig.of(nodes.addresses().toArray(String[]::new)).withTimeout(LocalCluster.TIMEOUT);
     }
 
     private static AppendOutcome put(QuorateClient client, WriteConcern concern, Duration timeout) {
@@ -97,12 +99,13 @@ class MutualTlsTest {
     void aShardServesWhileAMemberIsAwayAndTakesItBack() throws Exception {
         try (QuorateClient client = QuorateClient.create(config().withTls(showing(own, own)));
                 ClusterAdmin admin = admin(own)) {
-            assertThat(put(client, WriteConcern.MAJORITY, Nodes.PATIENCE)).isInstanceOf(Committed.class);
+            assertThat(put(client, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)).isInstanceOf(Committed.class);
             String leader = admin.leader(SHARD).path("self").asText().split("\\.")[0];
             nodes.stop(leader);
-            assertThat(put(client, WriteConcern.MAJORITY, Nodes.PATIENCE)).isInstanceOf(Committed.class);
+            assertThat(put(client, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)).isInstanceOf(Committed.class);
             nodes.start(leader);
-            assertThat(missing(put(client, WriteConcern.ALL, Nodes.PATIENCE))).isEmpty();
+            assertThat(missing(put(client, WriteConcern.ALL, LocalCluster.TIMEOUT)))
+                    .isEmpty();
         }
     }
 
@@ -114,7 +117,8 @@ class MutualTlsTest {
             FILES.put("n3", foreign);
             nodes.start("n3");
             try {
-                assertThat(put(client, WriteConcern.MAJORITY, Nodes.PATIENCE)).isInstanceOf(Committed.class);
+                assertThat(put(client, WriteConcern.MAJORITY, LocalCluster.TIMEOUT))
+                        .isInstanceOf(Committed.class);
                 assertThat(missing(put(client, WriteConcern.ALL, SHORT)))
                         .singleElement()
                         .asString()
@@ -124,7 +128,8 @@ class MutualTlsTest {
                 FILES.put("n3", right);
                 nodes.start("n3");
             }
-            assertThat(missing(put(client, WriteConcern.ALL, Nodes.PATIENCE))).isEmpty();
+            assertThat(missing(put(client, WriteConcern.ALL, LocalCluster.TIMEOUT)))
+                    .isEmpty();
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -41,10 +42,8 @@ class NewLeaderStatusTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos"})
     void aLeaderIsAwaitedUntilItHasAppliedItsPredecessorsEntries(String engine) throws IOException {
-        try (Daemons nodes = new Daemons(directory, node -> new Ledger(entry -> holdIn(node)))) {
-            for (String node : NODES) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.daemons(directory, node -> new Ledger(entry -> holdIn(node)))) {
+            nodes.startAll(NODES);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 admin.typed().createShard(SHARD, Ledger.NAME, List.of(), 3, Consensus.of(engine));
@@ -59,7 +58,7 @@ class NewLeaderStatusTest {
                 }
 
                 held.clear();
-                await().atMost(Daemons.PATIENCE).until(() -> calls.awaitLeaderOrMaster(SHARD, calls.deadline())
+                await().atMost(LocalCluster.TIMEOUT).until(() -> calls.awaitLeaderOrMaster(SHARD, calls.deadline())
                         .problem()
                         .isEmpty());
                 assertThat(admin.typed().leader(SHARD).appliedLsn()).isGreaterThanOrEqualTo(lsn);
@@ -70,17 +69,20 @@ class NewLeaderStatusTest {
     }
 
     /** Returns the LSN of the entry that it cannot apply. */
-    private long electALeaderThatCannotApply(Daemons nodes, ClusterAdmin admin) throws IOException {
+    private long electALeaderThatCannotApply(LocalCluster nodes, ClusterAdmin admin) throws IOException {
         String first = admin.typed().leader(SHARD).node().value();
         NODES.stream().filter(node -> !node.equals(first)).forEach(held::add);
         Committed outcome = (Committed) nodes.shard(first, SHARD)
-                .append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("e")), WriteConcern.MAJORITY, Daemons.PATIENCE)
+                .append(
+                        LogRecord.sessionless(EntryKind.USER, Bytes.utf8("e")),
+                        WriteConcern.MAJORITY,
+                        LocalCluster.TIMEOUT)
                 .join();
         nodes.stop(first);
         return outcome.lsn().value();
     }
 
     private void holdIn(String node) {
-        await().atMost(Daemons.PATIENCE.multipliedBy(2)).until(() -> !held.contains(node));
+        await().atMost(LocalCluster.TIMEOUT.multipliedBy(2)).until(() -> !held.contains(node));
     }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -43,18 +44,16 @@ class NodeRemovalTest {
     @TempDir
     Path directory;
 
-    private Nodes nodes;
+    private LocalCluster nodes;
     private List<String> seeds;
     private ClusterAdmin admin;
 
     @BeforeEach
     void foundOnThree() throws IOException {
-        nodes = new Nodes(directory, node -> new Ledger());
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(directory, node -> new Ledger());
+        nodes.startAll(3);
         seeds = nodes.addresses();
-        admin = admin(Nodes.PATIENCE);
+        admin = admin(LocalCluster.TIMEOUT);
         admin.init(3);
         admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
     }
@@ -87,7 +86,7 @@ class NodeRemovalTest {
 
     private String awaitDismissed(String node) {
         Awaitility.await(node + " learns that it was removed")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.node(node).dismissal().isPresent());
         assertThat(nodes.node(node).host()).isEmpty();
         return nodes.node(node).dismissal().orElseThrow();
@@ -95,7 +94,7 @@ class NodeRemovalTest {
 
     @Test
     void aDeadNodeIsRemovedOnceNoShardHasItAndNobodyAsksItAnyMore() throws IOException {
-        admin.addPeer(SHARD, nodes.start("n4"), true);
+        admin.addPeer(SHARD, nodes.start("n4").address(), true);
         nodes.stop("n4");
         assertRefused("STILL_MEMBER", () -> admin.removeNode(FOURTH), "shard s1;", "'quorate peers remove s1 n4'");
         assertThat(listed()).containsExactly("n1", "n2", "n3", "n4");
@@ -105,7 +104,7 @@ class NodeRemovalTest {
         admin.removeNode(FOURTH);
 
         assertThat(listed()).containsExactly("n1", "n2", "n3");
-        try (ClusterAdmin fresh = admin(Nodes.PATIENCE)) {
+        try (ClusterAdmin fresh = admin(LocalCluster.TIMEOUT)) {
             assertThat(fresh.status()).hasSize(3).noneMatch(node -> node.has("error"));
         }
         assertRefused("UNKNOWN_NODE", () -> admin.removeNode(new NodeId("n77")), "no node n77", "n1, n2, n3");
@@ -117,7 +116,7 @@ class NodeRemovalTest {
 
     @Test
     void aRemovedNodeThatComesBackServesNothingAndSaysHowToJoinAgain() throws IOException {
-        String address = nodes.start("n4");
+        String address = nodes.start("n4").address();
         admin.addPeer(SHARD, address, true);
         PeerId before = nodes.node("n4").identity().peer();
         nodes.stop("n4");
@@ -128,10 +127,11 @@ class NodeRemovalTest {
         assertThat(awaitDismissed("n4")).contains(before + " was removed", "empty its data directory", "peers add");
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             JsonNode status = Awaitility.await("its operators are told")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(LocalCluster.TIMEOUT)
                     .ignoreException(AdminException.class) // its port changes hands
                     .until(
-                            () -> raw.call(address, "status", JsonNodeFactory.instance.objectNode(), Nodes.PATIENCE),
+                            () -> raw.call(
+                                    address, "status", JsonNodeFactory.instance.objectNode(), LocalCluster.TIMEOUT),
                             answer -> answer.has("dismissed"));
             assertThat(status.path("dismissed").asText()).contains(before + " was removed");
             assertThat(status.path("shards")).isEmpty();
@@ -153,18 +153,10 @@ class NodeRemovalTest {
 
     @Test
     void aNodeThatIsAliveIsRemovedOnlyWhereItServesNothingAndIsToldAtOnce() throws IOException {
-        admin.addPeer(SHARD, nodes.start("n4"), true);
+        admin.addPeer(SHARD, nodes.start("n4").address(), true);
         admin.removePeer(SHARD, FOURTH);
         // what a member keeps that was removed while it was down
-        nodes.node("n4")
-                .host()
-                .orElseThrow()
-                .join(nodes.node("n1")
-                        .host()
-                        .orElseThrow()
-                        .find(SHARD)
-                        .orElseThrow()
-                        .descriptor());
+        nodes.host("n4").join(nodes.shard("n1", SHARD).descriptor());
         assertRefused("ALIVE", () -> admin.removeNode(FOURTH), "still serves s1", "quorate peers remove SHARD n4");
 
         admin.removePeer(SHARD, FOURTH);
@@ -175,7 +167,7 @@ class NodeRemovalTest {
 
     @Test
     void whoWasLetInUnknownToTheMetadataIsAMemberAllTheSame() throws IOException {
-        nodes.letIn(admin, SHARD, "n4");
+        Newcomers.letIn(nodes, admin, SHARD, "n4");
         admin.removePeer(new ShardId("other"), FOURTH);
         assertRefused("STILL_MEMBER", () -> admin.removeNode(FOURTH), "'quorate peers remove s1 n4'");
         admin.removePeer(SHARD, FOURTH);
@@ -185,7 +177,7 @@ class NodeRemovalTest {
 
     @Test
     void whoeverIsRemovedIsNotNotedAsAMember() throws IOException {
-        String address = nodes.start("n4");
+        String address = nodes.start("n4").address();
         ShardId other = new ShardId("other");
         admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
         admin.addPeer(other, address, true);
@@ -206,7 +198,7 @@ class NodeRemovalTest {
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             assertRefused(
                     "REMOVED_NODE",
-                    () -> raw.call(metadata, "shards.members", members, Nodes.PATIENCE),
+                    () -> raw.call(metadata, "shards.members", members, LocalCluster.TIMEOUT),
                     "'quorate peers remove s1 NODE'",
                     peer + " was removed");
         }

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.kv.KvCommand;
@@ -54,7 +55,7 @@ final class Orders {
     }
 
     static void assertEqualDigests(ClusterAdmin admin, int voters) {
-        Awaitility.await("equal digests").atMost(Nodes.PATIENCE).until(() -> {
+        Awaitility.await("equal digests").atMost(LocalCluster.TIMEOUT).until(() -> {
             Map<String, JsonNode> digests = admin.digests(SHARD);
             return digests.size() == voters
                     && digests.values().stream().noneMatch(digest -> digest.has("error"))

@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
@@ -55,22 +56,25 @@ class PeerProgressTest {
         List<String> told = new CopyOnWriteArrayList<>();
         List<String> toldAgain = new CopyOnWriteArrayList<>();
         try (Partition partition = new Partition();
-                Nodes nodes = new Nodes(directory, node -> new Ledger())) {
+                LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
             nodes.start("n1");
             nodes.start("n2");
-            try (ClusterAdmin admin = new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, told::add);
-                    ClusterAdmin another =
-                            new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, toldAgain::add)) {
+            try (ClusterAdmin admin =
+                            new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, told::add);
+                    ClusterAdmin another = new ClusterAdmin(
+                            nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, toldAgain::add)) {
                 admin.init(1);
                 admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
                 partition.isolate(nodes.node("n2").identity().peer().toString());
                 CompletableFuture<Void> added =
                         CompletableFuture.runAsync(() -> admin.addPeer(SHARD, nodes.address("n2"), true));
-                Awaitility.await("lines of progress").atMost(Nodes.PATIENCE).until(() -> lines(told) >= 2);
+                Awaitility.await("lines of progress")
+                        .atMost(LocalCluster.TIMEOUT)
+                        .until(() -> lines(told) >= 2);
                 CompletableFuture<Void> repeated =
                         CompletableFuture.runAsync(() -> another.addPeer(SHARD, nodes.address("n2"), true));
                 Awaitility.await("the same for the second")
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(LocalCluster.TIMEOUT)
                         .until(() -> lines(toldAgain) >= 2);
                 assertThat(added).isNotDone();
                 assertThat(repeated).isNotDone();
@@ -84,26 +88,27 @@ class PeerProgressTest {
 
     @Test
     void aPeerObservesUntilItHasAppliedTheLogWhichMayTakeLongerThanTheCommandsPatience() throws IOException {
-        try (Nodes nodes =
-                new Nodes(directory, node -> node.equals("n2") ? new Ledger(this::applySlowly) : new Ledger())) {
+        try (LocalCluster nodes = LocalCluster.embedded(
+                directory, node -> node.equals("n2") ? new Ledger(this::applySlowly) : new Ledger())) {
             nodes.start("n1");
             nodes.start("n2");
             try (ClusterAdmin admin = nodes.admin();
                     ClusterAdmin hasty = new ClusterAdmin(nodes.addresses(), Optional.empty(), BRIEF, line -> {})) {
                 admin.init(1);
                 admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, Partition.engine());
-                HostedShard leader =
-                        nodes.node("n1").host().orElseThrow().find(SHARD).orElseThrow();
+                HostedShard leader = nodes.shard("n1", SHARD);
                 for (int i = 0; i < ENTRIES; i++) {
                     leader.append(
                                     LogRecord.sessionless(EntryKind.USER, Bytes.utf8("e")),
                                     WriteConcern.MAJORITY,
-                                    Nodes.PATIENCE)
+                                    LocalCluster.TIMEOUT)
                             .join();
                 }
                 CompletableFuture<Void> added =
                         CompletableFuture.runAsync(() -> hasty.addPeer(SHARD, nodes.address("n2"), true));
-                Awaitility.await("half of the log").atMost(Nodes.PATIENCE).until(() -> applied.get() > ENTRIES / 2);
+                Awaitility.await("half of the log")
+                        .atMost(LocalCluster.TIMEOUT)
+                        .until(() -> applied.get() > ENTRIES / 2);
                 assertThat(leader.status().peers())
                         .extracting(Peer::role)
                         .containsExactlyInAnyOrder(Role.VOTER, Role.OBSERVER);

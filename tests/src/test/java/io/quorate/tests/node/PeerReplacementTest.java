@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -44,15 +45,13 @@ class PeerReplacementTest {
     @TempDir
     private static Path directory;
 
-    private static Nodes nodes;
+    private static LocalCluster nodes;
     private static ClusterAdmin admin;
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new Nodes(directory, name -> new LogApplication());
-        for (String name : List.of("n1", "n2", "n3", "n4")) {
-            nodes.start(name);
-        }
+        nodes = LocalCluster.embedded(directory, name -> new LogApplication());
+        nodes.startAll(4);
         admin = nodes.admin();
         admin.init(1);
     }
@@ -70,14 +69,14 @@ class PeerReplacementTest {
     }
 
     private static List<ShardId> createWithExtraNode(String name) throws IOException {
-        admin.addNode(nodes.start(name));
+        admin.addNode(nodes.start(name).address());
         return ENGINES.stream()
                 .map(engine -> create(name, engine, N1, N2, new NodeId(name)))
                 .toList();
     }
 
     private static void interruptAt(String text, ShardId shard, NodeId old, String newcomer) {
-        try (ClusterAdmin caller = new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, line -> {
+        try (ClusterAdmin caller = new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, line -> {
             if (line.contains(text)) {
                 throw new CancellationException(line);
             }
@@ -88,7 +87,7 @@ class PeerReplacementTest {
     }
 
     private static void assertVoters(ShardId shard, NodeId... voters) {
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .untilAsserted(() -> assertThat(admin.members(shard).roles())
                         .containsOnlyKeys(voters)
                         .doesNotContainValue(Role.OBSERVER));
@@ -111,7 +110,7 @@ class PeerReplacementTest {
             ShardMembers after = admin.replacePeer(shard, N3, nodes.address("n4"));
 
             assertVoters(shard, N4);
-            assertThat(nodes.node("n3").host().orElseThrow().find(shard)).isEmpty();
+            assertThat(nodes.host("n3").find(shard)).isEmpty();
             assertThat(admin.replacePeer(before, N3, nodes.address("n4")))
                     .isEqualTo(after)
                     .isEqualTo(admin.members(shard));
@@ -145,7 +144,7 @@ class PeerReplacementTest {
         List<ShardId> shards = createWithExtraNode("wiped");
         nodes.stop("wiped");
         Files.move(directory.resolve("wiped"), directory.resolve("lost"));
-        String address = nodes.start("wiped");
+        String address = nodes.start("wiped").address();
 
         for (ShardId shard : shards) {
             interruptAt("receives the shard", shard, wiped, "wiped");

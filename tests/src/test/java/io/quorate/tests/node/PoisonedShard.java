@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -35,7 +36,7 @@ abstract class PoisonedShard {
     Path directory;
 
     final Set<String> poisoned = ConcurrentHashMap.newKeySet();
-    Nodes nodes;
+    LocalCluster nodes;
 
     void swallow(String node, LogEntry entry) {
         if (poisoned.contains(node) && entry.payload().utf8().startsWith("poison")) {
@@ -46,10 +47,8 @@ abstract class PoisonedShard {
 
     @BeforeEach
     void startThree() throws IOException {
-        nodes = new Nodes(directory, node -> new Ledger(entry -> swallow(node, entry)));
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(directory, node -> new Ledger(entry -> swallow(node, entry)));
+        nodes.startAll(3);
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
             admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
@@ -62,7 +61,7 @@ abstract class PoisonedShard {
     }
 
     HostedShard replica(String node) {
-        return nodes.node(node).host().orElseThrow().find(SHARD).orElseThrow();
+        return nodes.shard(node, SHARD);
     }
 
     static Lsn commit(ShardClient client, String text) {
@@ -73,14 +72,14 @@ abstract class PoisonedShard {
 
     void awaitParkedAt(String node, Lsn lsn) {
         Awaitility.await(node + " parked at " + lsn)
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .ignoreException(NoSuchElementException.class)
                 .until(() -> replica(node).status().health().orElse("").contains("failed at entry " + lsn + ":"));
     }
 
     void assertEqualDigests(ClusterAdmin admin, Lsn atLeast, String... members) {
         Awaitility.await("equal state everywhere")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .ignoreException(NoSuchElementException.class)
                 .untilAsserted(() -> {
                     for (String node : members) {

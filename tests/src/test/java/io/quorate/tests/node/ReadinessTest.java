@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.Main;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
@@ -17,6 +18,9 @@ import io.quorate.wal.log.WriteConcern;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a node's own pages say of it while something is really wrong with one of its shards, and once it is mended. */
 @Tag("integration")
 class ReadinessTest {
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static final ShardId SHARD = new ShardId("orders");
     private static final ShardId META = new ShardId("meta");
     /** A thread of Ratis that alone writes and syncs a log, before its first task. */
@@ -50,14 +55,13 @@ class ReadinessTest {
     /** Nodes whose application does not return from apply. */
     private final Set<String> held = ConcurrentHashMap.newKeySet();
 
-    private Daemons nodes;
+    private LocalCluster nodes;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new Daemons(directory, node -> new Ledger(entry -> holdIn(node)));
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.daemons(directory, node -> new Ledger(entry -> holdIn(node)))
+                .withHttp();
+        nodes.startAll(3);
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
             admin.createShard(SHARD, Ledger.NAME, List.of(), 3, Partition.engine());
@@ -88,20 +92,20 @@ class ReadinessTest {
 
     /** All three at once: between two pages a shard may have found a leader. */
     private void await(String node, String what, int status, String text, String metric) {
-        Awaitility.await(node + ": " + what).atMost(Daemons.PATIENCE).untilAsserted(() -> {
-            HttpResponse<String> page = nodes.get(node, "/ready");
+        Awaitility.await(node + ": " + what).atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+            HttpResponse<String> page = get(node, "/ready");
             assertThat(page.statusCode()).as(page.body()).isEqualTo(status);
             assertThat(page.body()).contains(text);
-            assertThat(nodes.get(node, "/metrics").body()).contains("quorate_shard_ready{shard=\"orders\",} " + metric);
+            assertThat(get(node, "/metrics").body()).contains("quorate_shard_ready{shard=\"orders\",} " + metric);
         });
     }
 
     private String leader() {
         return Awaitility.await("a leader")
-                .atMost(Daemons.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(
                         () -> List.of("n1", "n2", "n3").stream()
-                                .filter(node -> nodes.node(node) != null
+                                .filter(node -> nodes.running().containsKey(node)
                                         && nodes.shard(node, SHARD).status().leads())
                                 .findFirst(),
                         Optional::isPresent)
@@ -117,7 +121,7 @@ class ReadinessTest {
         HostedShard leader = nodes.shard(leader(), SHARD);
         for (int i = 0; i < entries; i++) {
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("e" + i));
-            assertThat(leader.append(record, WriteConcern.MAJORITY, Daemons.PATIENCE)
+            assertThat(leader.append(record, WriteConcern.MAJORITY, LocalCluster.TIMEOUT)
                             .join())
                     .isInstanceOf(Committed.class);
         }
@@ -142,7 +146,7 @@ class ReadinessTest {
     @RaftOnly("holds Ratis' log thread")
     void aLogThatHangsWithoutAnyErrorIsNamedUntilItGoesOn() throws IOException {
         String slow = follower();
-        String id = nodes.node(slow).node().identity().peer().toString();
+        String id = nodes.node(slow).identity().peer().toString();
         CountDownLatch diskIsBack = new CountDownLatch(1);
         nodes.stop(slow);
         CodeInjectionForTesting.put(LOG_THREAD, (local, remote, arguments) -> {
@@ -155,8 +159,8 @@ class ReadinessTest {
             nodes.start(slow);
             append(1);
             awaitNotReady(slow, "the Raft log hangs");
-            assertThat(nodes.get(slow, "/health").statusCode()).isEqualTo(503);
-            assertThat(nodes.isReady(leader())).isTrue();
+            assertThat(get(slow, "/health").statusCode()).isEqualTo(503);
+            assertThat(isReady(leader())).isTrue();
         } finally {
             diskIsBack.countDown();
         }
@@ -171,7 +175,7 @@ class ReadinessTest {
         awaitNotReady(behind, "apply hangs: entries up to ");
         append(MANY);
         awaitNotReady(behind, " entries behind: applied ");
-        assertThat(nodes.isReady(leader())).isTrue();
+        assertThat(isReady(leader())).isTrue();
         held.clear();
         awaitReady(behind);
     }
@@ -186,7 +190,7 @@ class ReadinessTest {
                     replica.status().self().toString(), replica.status().appliedIndex());
             append(MANY);
             awaitNotReady(behind, " entries behind: applied ");
-            assertThat(nodes.isReady(leader())).isTrue();
+            assertThat(isReady(leader())).isTrue();
             assertThat(quorateStatus())
                     .contains("degraded", "orders on " + behind + ": ", " entries behind; all shards serve, but not");
         }
@@ -200,9 +204,9 @@ class ReadinessTest {
         String dead = follower();
         Divisions.close(nodes.shard(dead, SHARD), nodes.address(dead));
         awaitNotReady(dead, "closed");
-        assertThat(nodes.get(dead, "/health").statusCode()).isEqualTo(503);
-        assertThat(nodes.get(dead, "/metrics").body()).contains("quorate_shard_ready{shard=\"meta\",} 1.0");
-        nodes.node(dead).node().host().orElseThrow().reopen(SHARD);
+        assertThat(get(dead, "/health").statusCode()).isEqualTo(503);
+        assertThat(get(dead, "/metrics").body()).contains("quorate_shard_ready{shard=\"meta\",} 1.0");
+        nodes.node(dead).host().orElseThrow().reopen(SHARD);
         awaitReady(dead);
         append(1);
     }
@@ -214,7 +218,7 @@ class ReadinessTest {
         nodes.start(full, "diskReserve: 1048576GiB");
         awaitNotReady(full, "less than the reserve of 1073741824 MiB");
         Awaitility.await("it follows all the same")
-                .atMost(Daemons.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.shard(full, META).status().leader().isPresent());
         nodes.stop(full);
         nodes.start(full);
@@ -230,8 +234,18 @@ class ReadinessTest {
             }
         }
         awaitNotReady(alone, "no leader is known");
-        assertThat(nodes.get(alone, "/health").statusCode())
+        assertThat(get(alone, "/health").statusCode())
                 .as("nothing is wrong with itself")
                 .isEqualTo(200);
+    }
+
+    private HttpResponse<String> get(String node, String path) {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + nodes.httpAddress(node) + path))
+                .build();
+        return HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString()).join();
+    }
+
+    private boolean isReady(String node) {
+        return get(node, "/ready").statusCode() == 200;
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -54,10 +55,8 @@ class RebuiltNodeTest {
     @Test
     @RaftOnly("damages a segment of Ratis' log")
     void aDamagedNodeNamesTheFileAndComesBackAsANewPeerOnAWipedDisk() throws IOException {
-        try (Nodes nodes = new Nodes(directory, name -> new Ledger())) {
-            for (String name : List.of("n1", "n2", "n3")) {
-                nodes.start(name);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Ledger())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient client = nodes.client()) {
                 admin.init(3);
@@ -65,24 +64,11 @@ class RebuiltNodeTest {
                 Orders.putAll(client, KEYS);
                 Orders.assertEqualDigests(admin, 3);
                 PeerId before = nodes.node("n3").identity().peer();
-                String group = nodes.node("n3")
-                        .host()
-                        .orElseThrow()
-                        .find(SHARD)
-                        .orElseThrow()
-                        .descriptor()
-                        .groupId()
-                        .toString();
+                String group = nodes.shard("n3", SHARD).descriptor().groupId().toString();
                 nodes.stop("n3");
                 Path damaged = damage(directory.resolve("n3"), group);
                 nodes.start("n3");
-                assertThat(nodes.node("n3")
-                                .host()
-                                .orElseThrow()
-                                .shards()
-                                .damaged()
-                                .reasons()
-                                .get(SHARD.value()))
+                assertThat(nodes.host("n3").shards().damaged().reasons().get(SHARD.value()))
                         .contains(
                                 damaged.getParent().getParent().toString(),
                                 damaged.getFileName().toString());
@@ -91,7 +77,7 @@ class RebuiltNodeTest {
 
                 // the disk is replaced, and the node comes back as a new peer
                 Files.move(directory.resolve("n3"), directory.resolve("n3-damaged"));
-                String address = nodes.start("n3");
+                String address = nodes.start("n3").address();
                 PeerId after = nodes.node("n3").identity().peer();
                 assertThat(after.node()).isEqualTo(before.node());
                 assertThat(after).as("a wiped disk is a new peer").isNotEqualTo(before);
@@ -112,12 +98,12 @@ class RebuiltNodeTest {
 
     @Test
     void twoNodesOfOneNameAreNotMadeACluster() throws IOException {
-        try (Nodes first = new Nodes(directory.resolve("a"), name -> new Ledger());
-                Nodes second = new Nodes(directory.resolve("b"), name -> new Ledger())) {
-            String one = first.start("n1");
-            String other = second.start("n1");
+        try (LocalCluster first = LocalCluster.embedded(directory.resolve("a"), name -> new Ledger());
+                LocalCluster second = LocalCluster.embedded(directory.resolve("b"), name -> new Ledger())) {
+            String one = first.start("n1").address();
+            String other = second.start("n1").address();
             try (ClusterAdmin admin =
-                    new ClusterAdmin(List.of(one, other), Optional.empty(), Nodes.PATIENCE, line -> {})) {
+                    new ClusterAdmin(List.of(one, other), Optional.empty(), LocalCluster.TIMEOUT, line -> {})) {
                 assertThatThrownBy(() -> admin.init(2)).isInstanceOfSatisfying(AdminException.class, refused -> {
                     assertThat(refused.error()).isEqualTo("DUPLICATE_NODE");
                     assertThat(refused.getMessage()).contains(one, other);

@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -38,7 +39,7 @@ class RecreatedShardTest {
 
     @Test
     void aClientOfTheFormerLifeWritesIntoASessionOfItsOwn() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger())) {
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
             nodes.start("n1");
             try (ClusterAdmin admin = nodes.admin();
                     QuorateClient oldClient = nodes.client();

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.tests.cluster.Ledger;
@@ -37,16 +38,16 @@ class RepeatedCallsTest {
 
     @Test
     void everyChangeCanBeRepeated() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger());
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger());
                 ClusterAdmin admin = new ClusterAdmin(
-                        List.of(nodes.start("n1"), nodes.start("n2")),
+                        List.of(nodes.start("n1").address(), nodes.start("n2").address()),
                         Optional.empty(),
-                        Nodes.PATIENCE,
+                        LocalCluster.TIMEOUT,
                         printed::add)) {
             NodeModules.calls(admin).followProgress();
             admin.init(1);
-            admin.addNode(nodes.start("n3"));
-            String fourth = nodes.start("n4");
+            admin.addNode(nodes.start("n3").address());
+            String fourth = nodes.start("n4").address();
             for (int round = 0; round < 2; round++) {
                 for (Consensus engine : ENGINES) {
                     ShardId shard = create(admin, engine);

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.backup.Backups;
 import io.quorate.failover.backup.RestoreOptions;
 import io.quorate.statemachine.client.QuorateClient;
@@ -53,13 +54,14 @@ class RestoreDuringRolloutTest {
 
     private final Map<String, VersionMarks> builds = new ConcurrentHashMap<>();
     private Consensus engine;
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
 
     /** Creates the shard on both nodes with a build, and writes once. */
     private void start(String consensus, boolean ownState, VersionMarks build) throws IOException {
         engine = Consensus.of(consensus);
-        nodes = new Nodes(directory, node -> builds.getOrDefault(node, build).application(ownState));
+        nodes = LocalCluster.embedded(
+                directory, node -> builds.getOrDefault(node, build).application(ownState));
         nodes.start("n1");
         nodes.start("n2");
         admin = nodes.admin();
@@ -73,7 +75,7 @@ class RestoreDuringRolloutTest {
         start(consensus, ownState, FIRST);
         deploy(BOTH, "n1");
         deploy(BOTH, "n2");
-        await().atMost(Nodes.PATIENCE)
+        await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> admin.typed().surveyVersions(SHARD).silent().isEmpty());
         assertThat(admin.typed().upgradeShard(SHARD, OptionalInt.of(2), false).stillNeeded())
                 .isEmpty();
@@ -101,11 +103,10 @@ class RestoreDuringRolloutTest {
 
     private void awaitMarks(ShardId shard, String marks) {
         for (String node : List.of("n1", "n2")) {
-            await().atMost(Nodes.PATIENCE).ignoreExceptions().untilAsserted(() -> {
-                HostedShard replica =
-                        nodes.node(node).host().orElseThrow().find(shard).orElseThrow();
+            await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> {
+                HostedShard replica = nodes.shard(node, shard);
                 assertThat(replica.status().health()).as(node).isEmpty();
-                assertThat(replica.query(Bytes.EMPTY, ReadConsistency.EVENTUAL, Nodes.PATIENCE)
+                assertThat(replica.query(Bytes.EMPTY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
                                 .join()
                                 .value()
                                 .utf8())
@@ -124,7 +125,7 @@ class RestoreDuringRolloutTest {
         Path place = Files.createDirectory(directory.resolve("archive"));
         addSlot("archive", "archive:" + place + " flush=1");
         Lsn last = write(SHARD);
-        return await().atMost(Nodes.PATIENCE)
+        return await().atMost(LocalCluster.TIMEOUT)
                 .until(
                         () -> Archive.find(new DirectoryArchiveStore(place))
                                 .filter(found -> found.manifest().end().compareTo(last) >= 0),
@@ -161,7 +162,7 @@ class RestoreDuringRolloutTest {
     void aRestoreThatWasReservedDuringTheRolloutFinishesAfterIt(String consensus, boolean ownState) throws IOException {
         startAndUpgrade(consensus, ownState);
         Archive archive = archive();
-        await().atMost(Nodes.PATIENCE).until(() -> {
+        await().atMost(LocalCluster.TIMEOUT).until(() -> {
             archive.reload();
             return archive.manifest().newestBase().value() > 0;
         });

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.host.HostedShard;
@@ -49,7 +50,7 @@ class RestoreTest {
         return new Ledger(entry -> {
             if (node.equals("n2") && entry.lsn().value() == 35 && broken.get()) {
                 Awaitility.await()
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(LocalCluster.TIMEOUT)
                         .until(() -> applied.getOrDefault("n1", 0) == 55 && applied.getOrDefault("n3", 0) == 55);
                 throw new IllegalStateException("out of order");
             }
@@ -69,16 +70,14 @@ class RestoreTest {
     @Test
     void aRestoreThatBrokeOffGoesOnWhereEachMemberWasAndIsNeverFoundedOnTwoStates() throws IOException {
         Archive archive = MadeUpLog.archive(directory.resolve("archive"), 100);
-        try (Nodes nodes = new Nodes(directory, this::ledger)) {
-            for (String node : MEMBERS) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, this::ledger)) {
+            nodes.startAll(MEMBERS);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 ShardRestore first = restore(admin, archive, 55);
                 ShardRecord reserved = first.reserve(SHARD, List.of(), 3, SuiteEngine.consensus());
                 assertThatThrownBy(() -> first.load(reserved)).hasMessageContaining("out of order");
-                assertThat(nodes.node("n1").host().orElseThrow().find(SHARD)).isEmpty();
+                assertThat(nodes.host("n1").find(SHARD)).isEmpty();
 
                 broken.set(false);
                 nodes.stop("n3");
@@ -106,23 +105,20 @@ class RestoreTest {
         }
     }
 
-    private static void assertServes(Nodes nodes) throws IOException {
+    private static void assertServes(LocalCluster nodes) throws IOException {
         for (String node : MEMBERS) {
             nodes.stop(node);
         }
-        for (String node : MEMBERS) {
-            nodes.start(node);
-        }
+        nodes.startAll(MEMBERS);
         try (QuorateClient client = nodes.client()) {
             Committed own = (Committed) client.shard(SHARD).appendAndWait(Bytes.utf8("own"));
             for (String node : MEMBERS) {
-                Awaitility.await().atMost(Nodes.PATIENCE).until(() -> nodes.node(node)
+                Awaitility.await().atMost(LocalCluster.TIMEOUT).until(() -> nodes.node(node)
                         .host()
                         .flatMap(host -> host.find(SHARD))
                         .filter(shard -> shard.status().applied().compareTo(own.lsn()) >= 0)
                         .isPresent());
-                HostedShard replica =
-                        nodes.node(node).host().orElseThrow().find(SHARD).orElseThrow();
+                HostedShard replica = nodes.shard(node, SHARD);
                 Map<Lsn, String> expected = MadeUpLog.upTo(75);
                 expected.put(own.lsn(), "own");
                 Replicas.assertExactlyOnce(replica, expected);

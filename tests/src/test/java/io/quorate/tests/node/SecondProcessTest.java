@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.DataDirectoryException;
@@ -38,14 +39,12 @@ class SecondProcessTest {
     @TempDir
     Path directory;
 
-    private Nodes nodes;
+    private LocalCluster nodes;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new Nodes(directory, node -> new Ledger());
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(directory, node -> new Ledger());
+        nodes.startAll(3);
         try (ClusterAdmin admin = nodes.admin()) {
             admin.init(3);
             admin.createShard(SHARD, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
@@ -66,13 +65,13 @@ class SecondProcessTest {
     }
 
     private HostedShard shard(String node) {
-        return nodes.node(node).host().orElseThrow().find(SHARD).orElseThrow();
+        return nodes.shard(node, SHARD);
     }
 
     @Test
     void copiedFilesAreRefusedAlsoWhileTheOriginalIsDown() throws IOException {
         nodes.stop("n3");
-        Nodes.image(directory.resolve("n3"), directory.resolve("copy"));
+        DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
         Files.copy(directory.resolve("n3/PLACE"), directory.resolve("copy/PLACE"));
         assertThatThrownBy(() -> nodes.startCopy("copy", "n3"))
                 .isInstanceOf(DataDirectoryException.class)
@@ -85,7 +84,7 @@ class SecondProcessTest {
     @Test
     void aCopiedDataDirectoryIsRefusedAtItsStartWhileTheOriginalRuns() throws IOException {
         nodes.stop("n3");
-        Nodes.image(directory.resolve("n3"), directory.resolve("copy"));
+        DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
         nodes.start("n3");
         PeerId original = nodes.node("n3").identity().peer();
 
@@ -102,10 +101,12 @@ class SecondProcessTest {
     @Test
     void anImageThatTookPartAtAnotherAddressIsThePeerAndTheOriginalIsRefused() throws IOException {
         nodes.stop("n3");
-        Nodes.image(directory.resolve("n3"), directory.resolve("copy"));
-        String moved = nodes.startCopy("copy", "n3");
-        Awaitility.await("the move is known").atMost(Nodes.PATIENCE).until(() -> shard("n1").status().peers().stream()
-                .anyMatch(peer -> peer.address().equals(moved)));
+        DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
+        String moved = nodes.startCopy("copy", "n3").address();
+        Awaitility.await("the move is known")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> shard("n1").status().peers().stream()
+                        .anyMatch(peer -> peer.address().equals(moved)));
         nodes.stop("n2");
         append("with the image's vote");
 
@@ -122,19 +123,19 @@ class SecondProcessTest {
         for (String node : List.of("n1", "n2", "n3")) {
             nodes.stop(node);
         }
-        Nodes.image(directory.resolve("n3"), directory.resolve("copy"));
+        DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
         nodes.startCopy("copy", "n3");
 
         nodes.start("n3");
         nodes.start("n1");
 
-        Awaitility.await("the copy has noticed").atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(
+        Awaitility.await("the copy has noticed").atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         shard("copy").status().health().orElse(""))
                 .contains("another process runs as peer " + shard("n3").status().self()));
         Awaitility.await("the copy's group has closed")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> !shard("copy").status().leads());
-        assertThatThrownBy(() -> nodes.node("copy").host().orElseThrow().reopen(SHARD))
+        assertThatThrownBy(() -> nodes.host("copy").reopen(SHARD))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("another process runs as peer");
         append("after");
@@ -146,11 +147,14 @@ class SecondProcessTest {
         PeerId member = nodes.node("n3").identity().peer();
         nodes.stop("n3");
         DurableFiles.createDirectories(directory.resolve("namesake"));
-        String elsewhere = nodes.startCopy("namesake", "n3");
+        String elsewhere = nodes.startCopy("namesake", "n3").address();
         assertThat(nodes.node("namesake").identity().peer()).isNotEqualTo(member);
 
         try (ClusterAdmin admin = new ClusterAdmin(
-                List.of(nodes.address("n1"), nodes.address("n2")), Optional.empty(), Nodes.PATIENCE, line -> {})) {
+                List.of(nodes.address("n1"), nodes.address("n2")),
+                Optional.empty(),
+                LocalCluster.TIMEOUT,
+                line -> {})) {
             admin.removePeer(SHARD, new NodeId("n3"));
             assertThatThrownBy(() -> admin.addPeer(SHARD, elsewhere, true))
                     .isInstanceOfSatisfying(AdminException.class, refusal -> {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -50,12 +51,12 @@ class ShardEnginesTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final NodeId N2 = new NodeId("n2");
 
-    private static Nodes nodes;
+    private static LocalCluster nodes;
     private static ClusterAdmin admin;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        nodes = new Nodes(directory, node -> new LogApplication());
+        nodes = LocalCluster.embedded(directory, node -> new LogApplication());
         nodes.start("n1");
         nodes.start("n2");
         admin = nodes.admin();
@@ -123,7 +124,7 @@ class ShardEnginesTest {
     @Test
     void aPeerThatTheEngineRefusesGetsNoReplica() {
         assertRefused("REFUSED", () -> admin.addPeer(ALONE, nodes.address("n2"), true), "node n2 cannot run", "'solo'");
-        assertThat(nodes.node("n2").host().orElseThrow().find(ALONE)).isEmpty();
+        assertThat(nodes.host("n2").find(ALONE)).isEmpty();
     }
 
     @Test
@@ -145,8 +146,8 @@ class ShardEnginesTest {
                 .build()
                 .start();
         String address = "127.0.0.1:" + old.getPort();
-        try (ClusterCalls calls =
-                new ClusterCalls(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, Nodes.PATIENCE, line -> {})) {
+        try (ClusterCalls calls = new ClusterCalls(
+                nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, LocalCluster.TIMEOUT, line -> {})) {
             assertRefused("REFUSED", () -> admin.addPeer(ALONE, address, true), address, "'solo'", "only Raft");
             ShardDescriptor shard = admin.find(ALONE);
             ShardDescriptor there =
@@ -170,22 +171,15 @@ class ShardEnginesTest {
                     peer.address(),
                     ShardOps.OPEN,
                     ShardOps.Open.of(real.withConsensus(Consensus.RAFT), false),
-                    Nodes.PATIENCE);
+                    LocalCluster.TIMEOUT);
             ObjectNode put = DescriptorJson.object().put("shard", shard.value());
             put.set("peer", DescriptorJson.write(peer));
             assertRefused(
                     "REFUSED",
-                    () -> raw.call(nodes.address("n1"), "peer.put", put, Nodes.PATIENCE),
+                    () -> raw.call(nodes.address("n1"), "peer.put", put, LocalCluster.TIMEOUT),
                     "newer 'quorate' command");
         }
         admin.addPeer(shard, peer.address(), true);
-        assertThat(nodes.node("n2")
-                        .host()
-                        .orElseThrow()
-                        .find(shard)
-                        .orElseThrow()
-                        .descriptor()
-                        .consensus())
-                .isEqualTo(paxos);
+        assertThat(nodes.shard("n2", shard).descriptor().consensus()).isEqualTo(paxos);
     }
 }

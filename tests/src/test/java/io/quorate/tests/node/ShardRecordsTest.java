@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -66,7 +67,7 @@ class ShardRecordsTest {
         assertThat(metadataLeader(admin)).isEqualTo(heir);
     }
 
-    private static void append(Nodes nodes, String text) {
+    private static void append(LocalCluster nodes, String text) {
         try (QuorateClient client = nodes.client()) {
             assertThat(client.shard(SHARD).appendAndWait(Bytes.utf8(text))).isInstanceOf(Committed.class);
         }
@@ -74,10 +75,8 @@ class ShardRecordsTest {
 
     @Test
     void whatIsBegunWhileAMemberIsDownIsEndedByTheNextLeaderOfTheMetadata() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger())) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 createWhileOneIsDown(nodes, admin);
@@ -94,10 +93,8 @@ class ShardRecordsTest {
     /** Fewer than a majority had opened it, so that it could not even serve. */
     @Test
     void aCreationThatTheLeaderOfTheMetadataLeftHalfDoneIsEndedByTheNextOne() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger())) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 admin.transferLeadership(META, new NodeId("n1"));
@@ -111,15 +108,16 @@ class ShardRecordsTest {
                                     SuiteEngine.consensus()))
                             .isInstanceOf(AdminException.class);
                 }
-                Awaitility.await("n2 has opened it").atMost(Nodes.PATIENCE).until(() -> done(admin)
-                        .contains("n2"));
+                Awaitility.await("n2 has opened it")
+                        .atMost(LocalCluster.TIMEOUT)
+                        .until(() -> done(admin).contains("n2"));
                 assertThat(record(admin).orElseThrow().path("state").asText()).isEqualTo("CREATING");
 
                 nodes.stop("n1");
                 nodes.start("n3");
 
                 Awaitility.await("created by another leader")
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(LocalCluster.TIMEOUT)
                         .until(() -> record(admin)
                                 .orElseThrow()
                                 .path("state")
@@ -131,44 +129,46 @@ class ShardRecordsTest {
         }
     }
 
-    private static ClusterAdmin hasty(Nodes nodes) {
+    private static ClusterAdmin hasty(LocalCluster nodes) {
         return new ClusterAdmin(nodes.addresses(), Optional.empty(), Duration.ofSeconds(3), line -> {});
     }
 
-    private static void createWhileOneIsDown(Nodes nodes, ClusterAdmin admin) throws IOException {
+    private static void createWhileOneIsDown(LocalCluster nodes, ClusterAdmin admin) throws IOException {
         if (metadataLeader(admin).equals("n3")) {
             changeMetadataLeader(admin, "n1");
         }
         nodes.stop("n3");
         admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
-        Awaitility.await("a majority has founded it").atMost(Nodes.PATIENCE).until(() -> record(admin)
-                .filter(record -> record.path("state").asText().equals("ACTIVE"))
-                .isPresent());
+        Awaitility.await("a majority has founded it")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> record(admin)
+                        .filter(record -> record.path("state").asText().equals("ACTIVE"))
+                        .isPresent());
         assertThat(done(admin)).as("n3 was asked and did not answer").containsExactly("n1", "n2");
         append(nodes, "without n3");
         admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         assertThat(done(admin)).as("asked again, it is the same shard").containsExactly("n1", "n2");
     }
 
-    private static HostedShard joinsWhenItIsBack(Nodes nodes, ClusterAdmin admin) throws IOException {
+    private static HostedShard joinsWhenItIsBack(LocalCluster nodes, ClusterAdmin admin) throws IOException {
         changeMetadataLeader(admin, metadataLeader(admin).equals("n1") ? "n2" : "n1");
         String beganIt = metadataLeader(admin).equals("n1") ? "n2" : "n1";
         nodes.start("n3");
         Awaitility.await("the next leader has opened it on n3")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> done(admin).contains("n3"));
         // it counts: without the one that began it there is a majority
         nodes.stop(beganIt);
         append(nodes, "with n3");
         nodes.start(beganIt);
-        HostedShard third = nodes.node("n3").host().orElseThrow().find(SHARD).orElseThrow();
+        HostedShard third = nodes.shard("n3", SHARD);
         Awaitility.await("n3 has it all")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> third.status().applied().value() >= 2);
         return third;
     }
 
-    private static void removeWhileOneIsDown(Nodes nodes, ClusterAdmin admin) throws IOException {
+    private static void removeWhileOneIsDown(LocalCluster nodes, ClusterAdmin admin) throws IOException {
         if (metadataLeader(admin).equals("n3")) {
             changeMetadataLeader(admin, "n1");
         }
@@ -181,19 +181,20 @@ class ShardRecordsTest {
                     .hasMessageContaining("being removed");
         }
         Awaitility.await("removed where it can be")
-                .atMost(Nodes.PATIENCE)
+                .atMost(LocalCluster.TIMEOUT)
                 .until(() -> done(admin).size() == 2);
         assertThat(done(admin)).containsExactly("n1", "n2");
         assertThat(record(admin).orElseThrow().path("state").asText()).isEqualTo("REMOVING");
     }
 
-    private static void losesItWhenItIsBack(Nodes nodes, ClusterAdmin admin, Path group) throws IOException {
+    private static void losesItWhenItIsBack(LocalCluster nodes, ClusterAdmin admin, Path group) throws IOException {
         changeMetadataLeader(admin, metadataLeader(admin).equals("n1") ? "n2" : "n1");
         nodes.start("n3");
-        Awaitility.await("the next leader has ended it").atMost(Nodes.PATIENCE).until(() -> record(admin)
-                .isEmpty());
+        Awaitility.await("the next leader has ended it")
+                .atMost(LocalCluster.TIMEOUT)
+                .until(() -> record(admin).isEmpty());
         assertThat(group).doesNotExist();
-        assertThat(nodes.node("n3").host().orElseThrow().find(SHARD)).isEmpty();
+        assertThat(nodes.host("n3").find(SHARD)).isEmpty();
         admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
         assertThat(admin.leader(SHARD).path("generation").asLong())
                 .as("another life")

@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.Ledger;
@@ -25,20 +26,18 @@ class ShardRemovalTest {
 
     @Test
     void whoWasLetInUnknownToTheMetadataLosesTheShardToo() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger())) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
-                HostedShard fourth = nodes.letIn(admin, SHARD, "n4");
+                HostedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
                 Path group = Replicas.directory(directory.resolve("n4"), fourth.descriptor());
                 assertThat(group).exists();
 
                 admin.removeShard(SHARD);
 
-                assertThat(nodes.node("n4").host().orElseThrow().find(SHARD)).isEmpty();
+                assertThat(nodes.host("n4").find(SHARD)).isEmpty();
                 assertThat(group).doesNotExist();
                 admin.createShard(SHARD, Ledger.NAME, List.of(), 4, SuiteEngine.consensus());
                 assertThat(admin.leader(SHARD).path("generation").asLong()).isEqualTo(2);

@@ -3,12 +3,14 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
@@ -29,6 +31,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,8 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 /** Standbys that take the place of a primary without a person; of two clusters of a node each, since a leader that is new leaves it to one. */
 @Tag("integration")
 class SilentPrimaryTest {
-    private static final Duration PATIENCE = Nodes.PATIENCE;
+    private static final Duration PATIENCE = LocalCluster.TIMEOUT;
     private static final Duration SILENCE = Duration.ofSeconds(10);
+    private static final ShippingConfig PROMOTING =
+            new ShippingConfig(Optional.empty(), ShippingConfig.NONE.archives(), Optional.of(SILENCE));
     private static final ShardId AWAITED = new ShardId("awaited");
     private static final ShardId DETACHED = new ShardId("detached");
     private static final String SLOT = "dr";
@@ -46,8 +51,8 @@ class SilentPrimaryTest {
     @TempDir
     Path directory;
 
-    private static HostedShard shard(Nodes nodes, ShardId shard) {
-        return nodes.node("n1").host().orElseThrow().find(shard).orElseThrow();
+    private static HostedShard shard(LocalCluster nodes, ShardId shard) {
+        return nodes.shard("n1", shard);
     }
 
     private static void follow(ClusterAdmin primary, ClusterAdmin standby, String address, ShardId shard) {
@@ -83,10 +88,12 @@ class SilentPrimaryTest {
 
     @Test
     void aStandbyGoesOnWithAllThatWasAcknowledgedUnlessItWasDetached() throws IOException {
-        try (Nodes first = new Nodes(directory.resolve("a"), name -> new Ledger(), SILENCE);
-                Nodes second = new Nodes(directory.resolve("b"), name -> new Ledger(), SILENCE)) {
+        try (LocalCluster first = LocalCluster.embedded(
+                        directory.resolve("a"), name -> new Ledger(), node -> node.shipping(PROMOTING));
+                LocalCluster second = LocalCluster.embedded(
+                        directory.resolve("b"), name -> new Ledger(), node -> node.shipping(PROMOTING))) {
             first.start("n1");
-            String there = second.start("n1");
+            String there = second.start("n1").address();
             try (ClusterAdmin primary = first.admin();
                     ClusterAdmin standby = second.admin()) {
                 primary.init(1);

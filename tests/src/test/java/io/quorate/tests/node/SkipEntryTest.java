@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
@@ -45,7 +46,7 @@ class SkipEntryTest extends PoisonedShard {
 
     private String kept(String node, Lsn lsn) {
         return replica(node)
-                .query(Ledger.key(lsn), new ReadConsistency.Session(lsn), Nodes.PATIENCE)
+                .query(Ledger.key(lsn), new ReadConsistency.Session(lsn), LocalCluster.TIMEOUT)
                 .join()
                 .value()
                 .utf8();
@@ -75,13 +76,13 @@ class SkipEntryTest extends PoisonedShard {
             assertEqualDigests(admin, last, "n1", "n2", "n3");
             assertThat(kept("n1", poison)).isEmpty();
             assertThat(kept("n2", last)).isEqualTo("good again");
-            assertThat(admin.tail(SHARD, poison, Nodes.PATIENCE).entries())
+            assertThat(admin.tail(SHARD, poison, LocalCluster.TIMEOUT).entries())
                     .as("what subscribers are given")
                     .extracting(LogEntry::lsn)
                     .containsExactly(last);
 
             // one that installs a snapshot, and one that was told when it joined
-            admin.addPeer(SHARD, nodes.start("n4"), true);
+            admin.addPeer(SHARD, nodes.start("n4").address(), true);
             last = commit(ledger, "seen by four");
             assertEqualDigests(admin, last, "n1", "n2", "n3", "n4");
             for (String node : List.of("n1", "n4")) {
@@ -105,7 +106,7 @@ class SkipEntryTest extends PoisonedShard {
         try (ClusterAdmin admin = nodes.admin();
                 QuorateClient client = nodes.client()) {
             Lsn poison = commit(client.shard(SHARD), "good").next();
-            nodes.letIn(admin, SHARD, "n4");
+            Newcomers.letIn(nodes, admin, SHARD, "n4");
             poisoned.addAll(List.of("n1", "n2", "n3", "n4"));
             client.shard(SHARD).append(Bytes.utf8("poison 1"));
             for (String node : List.of("n1", "n2", "n3", "n4")) {
@@ -131,14 +132,15 @@ class SkipEntryTest extends PoisonedShard {
                 awaitParkedAt(node, poison);
             }
             admin.skipEntry(SHARD, poison);
-            HostedShard fourth = nodes.letIn(admin, SHARD, "n4");
+            HostedShard fourth = Newcomers.letIn(nodes, admin, SHARD, "n4");
             UUID group = fourth.descriptor().groupId();
             assertThat(skipsKnownTo(nodes.node("n4"), group)).isEmpty();
             JsonNode leader = admin.leader(SHARD);
             ObjectNode untold = JsonNodeFactory.instance.objectNode().put("shard", SHARD.value());
             DescriptorJson.putConsensus(untold, SuiteEngine.consensus());
             untold.set("peer", leader.path("peers").get(0));
-            assertThatThrownBy(() -> raw.call(leader.path("address").asText(), "peer.put", untold, Nodes.PATIENCE))
+            assertThatThrownBy(
+                            () -> raw.call(leader.path("address").asText(), "peer.put", untold, LocalCluster.TIMEOUT))
                     .isInstanceOf(AdminException.class)
                     .hasMessageContaining("must be told first that entry " + poison + " is skipped");
 
@@ -158,8 +160,7 @@ class SkipEntryTest extends PoisonedShard {
             assertRefused(admin, mistyped, "no replica is parked at entry " + mistyped, "n2 is not parked");
             for (String node : List.of("n1", "n2", "n3")) {
                 UUID group = replica(node).descriptor().groupId();
-                assertThat(nodes.node(node).host().orElseThrow().entryMarks(group))
-                        .isEmpty();
+                assertThat(nodes.host(node).entryMarks(group)).isEmpty();
             }
             commit(client.shard(SHARD), "goes on");
             commit(client.shard(SHARD), "and on");

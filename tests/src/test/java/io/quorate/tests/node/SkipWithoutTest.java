@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
@@ -65,7 +66,7 @@ class SkipWithoutTest extends PoisonedShard {
             assertEqualDigests(admin, last, "n1", "n2");
 
             // it comes back after all
-            admin.addPeer(SHARD, nodes.start("n3"), true);
+            admin.addPeer(SHARD, nodes.start("n3").address(), true);
             assertEqualDigests(admin, commit(client.shard(SHARD), "with three"), "n1", "n2", "n3");
         }
     }
@@ -92,14 +93,10 @@ class SkipWithoutTest extends PoisonedShard {
         try (ClusterAdmin admin = nodes.admin();
                 QuorateClient client = nodes.client()) {
             admin.createShard(pair, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
-            admin.addPeer(pair, nodes.start("n4"), true);
+            admin.addPeer(pair, nodes.start("n4").address(), true);
             Lsn poison = commit(client.shard(pair), "good").next();
             client.shard(pair).append(Bytes.utf8("poison 1"));
-            Awaitility.await("parked").atMost(Nodes.PATIENCE).until(() -> nodes.node("n1")
-                    .host()
-                    .orElseThrow()
-                    .find(pair)
-                    .orElseThrow()
+            Awaitility.await("parked").atMost(LocalCluster.TIMEOUT).until(() -> nodes.shard("n1", pair)
                     .status()
                     .health()
                     .orElse("")

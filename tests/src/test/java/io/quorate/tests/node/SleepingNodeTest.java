@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -41,7 +42,7 @@ class SleepingNodeTest {
     @BeforeEach
     void startAMetadataVoterAndAnotherNode() throws IOException {
         cluster = new LossScenario(directory, "n1");
-        cluster.admin.addNode(cluster.nodes.start("n2"));
+        cluster.admin.addNode(cluster.nodes.start("n2").address());
         await(() -> !cluster.host("n2")
                 .shards()
                 .addresses()
@@ -55,7 +56,7 @@ class SleepingNodeTest {
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(Nodes.PATIENCE).ignoreExceptions().until(condition);
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().until(condition);
     }
 
     private List<ShardId> createOnEachEngine(String prefix, String node) {
@@ -81,7 +82,7 @@ class SleepingNodeTest {
         List<ShardId> all = Stream.concat(moved.stream(), recreated.stream()).toList();
         all.forEach(shard -> put("n2", shard, "old"));
         cluster.stop("n2");
-        Nodes.image(directory.resolve("n2"), directory.resolve("image"));
+        DiskImage.copy(directory.resolve("n2"), directory.resolve("image"));
         cluster.start("n2");
         for (ShardId shard : moved) {
             cluster.admin.addPeer(shard, cluster.nodes.address("n1"), true);
@@ -100,7 +101,8 @@ class SleepingNodeTest {
                 && cluster.host("n2").shards().authority().problems().size() == 2);
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.EMPTY);
         for (HostedShard rival : cluster.host("n2").all()) {
-            assertThat(rival.append(record, WriteConcern.ONE, Nodes.PATIENCE).join())
+            assertThat(rival.append(record, WriteConcern.ONE, LocalCluster.TIMEOUT)
+                            .join())
                     .as("a write to a rival")
                     .isInstanceOf(AppendOutcome.Rejected.class);
         }

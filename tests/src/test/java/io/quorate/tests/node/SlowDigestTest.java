@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.CountingBuild;
@@ -24,7 +25,7 @@ class SlowDigestTest {
         CountingBuild build = new CountingBuild(1, true, false);
         build.duringRead = () -> await().pollDelay(Duration.ofMillis(1100)).until(() -> true, done -> done);
         ShardId shard = new ShardId("slow");
-        try (Nodes nodes = new Nodes(directory, name -> build)) {
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> build)) {
             nodes.start("n1");
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(1);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.RecoveryPlan;
 import io.quorate.failover.recovery.plan.ShardRecovery;
@@ -135,7 +136,7 @@ class SoleSurvivorTest {
             ShardId shard = cluster.create("raft", Consensus.RAFT, "n1 n2 n3");
             cluster.put(shard, 0, 1, "n1");
             String taken = cluster.nodes.address("n2");
-            Awaitility.await().atMost(Nodes.PATIENCE).until(() -> cluster.host("n1")
+            Awaitility.await().atMost(LocalCluster.TIMEOUT).until(() -> cluster.host("n1")
                     .shards()
                     .addresses()
                     .nodesAt(taken)
@@ -185,7 +186,7 @@ class SoleSurvivorTest {
                     MetadataShard metadata = new MetadataShard(
                             cluster.host("n1").find(ShardId.METADATA).orElseThrow());
                     Awaitility.await()
-                            .atMost(Nodes.PATIENCE)
+                            .atMost(LocalCluster.TIMEOUT)
                             .until(() -> catchThrowable(metadata::groups), failure -> !String.valueOf(failure)
                                     .contains("try again"));
                     assertThatThrownBy(metadata::groups)
@@ -205,15 +206,14 @@ class SoleSurvivorTest {
         cluster.start("n2 n3");
         // Nothing can stop them while they reach no survivor, but only a new client would use their generation.
         try (QuorateClient uninformed = QuorateClient.create(
-                ClientConfig.of(cluster.nodes.address("n2")).withTimeout(Nodes.PATIENCE))) {
+                ClientConfig.of(cluster.nodes.address("n2")).withTimeout(LocalCluster.TIMEOUT))) {
             KvClient.of(uninformed.shard(shard)).put(Bytes.utf8("k9"), Bytes.utf8("written by the lost nodes"));
         }
         cluster.start("n1");
         for (String lost : List.of("n2", "n3")) {
-            Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> {
+            Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
                 assertThat(cluster.nodes.node(lost).problem().orElse("")).contains("declared lost");
-                assertThat(cluster.nodes.node(lost).host().orElseThrow().find(shard))
-                        .isEmpty();
+                assertThat(cluster.nodes.host(lost).find(shard)).isEmpty();
             });
         }
         cluster.assertHas(shard, 6);

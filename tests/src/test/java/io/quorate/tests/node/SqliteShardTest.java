@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.ClusterRecovery;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -55,16 +56,14 @@ class SqliteShardTest {
     Path directory;
 
     private final List<String> rows = new ArrayList<>();
-    private Nodes nodes;
+    private LocalCluster nodes;
     private ClusterAdmin admin;
     private QuorateClient client;
 
     @BeforeEach
     void start() throws IOException {
-        nodes = new Nodes(directory, name -> new SqliteRows());
-        for (String node : List.of("n1", "n2", "n3", "n4")) {
-            nodes.start(node);
-        }
+        nodes = LocalCluster.embedded(directory, name -> new SqliteRows());
+        nodes.startAll(4);
         admin = nodes.admin();
         admin.init(1);
         client = nodes.client();
@@ -116,7 +115,7 @@ class SqliteShardTest {
         admin.typed().createShard(SHARD, SqliteRows.NAME, LossScenario.ids("n1 n2 n3"), 3);
         try (QuorateClient hasty =
                 QuorateClient.create(ClientConfig.of(nodes.address("n1")).withTimeout(Duration.ofSeconds(2)))) {
-            await().atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(hasty.shard(SHARD)
+            await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(hasty.shard(SHARD)
                             .appendAndWait(Bytes.utf8("early"))
                             .toString())
                     .contains("quorate shards upgrade db"));
@@ -160,7 +159,7 @@ class SqliteShardTest {
     }
 
     private static Archive awaitArchived(Path place, Lsn lsn) {
-        return await().atMost(Nodes.PATIENCE)
+        return await().atMost(LocalCluster.TIMEOUT)
                 .until(
                         () -> Archive.find(new DirectoryArchiveStore(place))
                                 .filter(found -> found.manifest().end().compareTo(lsn) >= 0),
@@ -170,7 +169,7 @@ class SqliteShardTest {
 
     private void skipAnEntryThatFailedHalfway() {
         CompletableFuture<AppendOutcome> outcome = client.shard(SHARD).append(Bytes.utf8(SqliteRows.POISON));
-        String problem = await().atMost(Nodes.PATIENCE)
+        String problem = await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> admin.problems(SHARD).toString(), text -> text.contains("poisoned"));
         admin.typed()
                 .skipEntry(SHARD, new Lsn(Long.parseLong(problem.replaceAll("(?s).*failed at entry (\\d+).*", "$1"))));
@@ -183,7 +182,8 @@ class SqliteShardTest {
         admin.typed().createStandby(standby, SqliteRows.NAME, LossScenario.ids("n1 n3"), 2, engine);
         addSlot("standby", nodes.address("n1") + " as=standby");
         Lsn last = insert(SHARD, 5);
-        await().atMost(Nodes.PATIENCE).until(() -> admin.typed().leader(standby).appliedLsn() >= last.value());
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> admin.typed().leader(standby).appliedLsn() >= last.value());
         admin.typed().promoteStandby(standby);
         assertRows(standby, "n1 n3");
         return standby;
@@ -210,10 +210,12 @@ class SqliteShardTest {
     private void assertRows(ShardId shard, String members) {
         Lsn last = insert(shard, 1);
         for (String node : members.split(" ")) {
-            await().atMost(Nodes.PATIENCE).ignoreException(AdminException.class).untilAsserted(() -> assertThat(
-                            SqliteRows.decode(admin.queryNode(nodes.address(node), shard, Bytes.EMPTY, last)))
-                    .as(node)
-                    .containsExactlyInAnyOrderElementsOf(rows));
+            await().atMost(LocalCluster.TIMEOUT)
+                    .ignoreException(AdminException.class)
+                    .untilAsserted(() -> assertThat(
+                                    SqliteRows.decode(admin.queryNode(nodes.address(node), shard, Bytes.EMPTY, last)))
+                            .as(node)
+                            .containsExactlyInAnyOrderElementsOf(rows));
         }
     }
 }

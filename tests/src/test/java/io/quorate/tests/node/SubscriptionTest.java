@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
@@ -49,13 +50,13 @@ class SubscriptionTest {
 
     /** A cluster of one node, whose key-value shard has a slot. */
     private final class Side implements AutoCloseable {
-        private final Nodes nodes;
+        private final LocalCluster nodes;
         private final ClusterAdmin admin;
         private final QuorateClient client;
         private final KvClient kv;
 
         Side(String name) throws IOException {
-            nodes = new Nodes(directory.resolve(name), node -> new Ledger());
+            nodes = LocalCluster.embedded(directory.resolve(name), node -> new Ledger());
             nodes.start("n1");
             admin = nodes.admin();
             admin.init(1);
@@ -108,7 +109,7 @@ class SubscriptionTest {
     }
 
     private static void deliverUntil(Subscription subscription, BooleanSupplier done) {
-        await().atMost(Nodes.PATIENCE).pollInterval(Duration.ofMillis(1)).until(() -> {
+        await().atMost(LocalCluster.TIMEOUT).pollInterval(Duration.ofMillis(1)).until(() -> {
             subscription.deliver();
             return done.getAsBoolean();
         });
@@ -294,7 +295,7 @@ class SubscriptionTest {
             a.put("former", "v");
             Path kept =
                     directory.resolve("a/n1/committed/" + a.admin.find(SHARD).groupId());
-            await().atMost(Nodes.PATIENCE).until(() -> sendersOfTheRemoved() == 2 && Files.exists(kept));
+            await().atMost(LocalCluster.TIMEOUT).until(() -> sendersOfTheRemoved() == 2 && Files.exists(kept));
 
             a.admin.removeShard(SHARD);
 
@@ -302,7 +303,7 @@ class SubscriptionTest {
                     .isInstanceOfSatisfying(
                             AdminException.class, e -> assertThat(e.error()).isEqualTo("UNKNOWN_SHARD"))
                     .hasMessageContaining("s1");
-            await().atMost(Nodes.PATIENCE).until(() -> sendersOfTheRemoved() == 0 && !Files.exists(kept));
+            await().atMost(LocalCluster.TIMEOUT).until(() -> sendersOfTheRemoved() == 0 && !Files.exists(kept));
 
             a.admin.createShard(SHARD, KvApplication.NAME, List.of(), 1, SuiteEngine.consensus());
             List.of("1", "2", "3").forEach(value -> a.put("present", value));

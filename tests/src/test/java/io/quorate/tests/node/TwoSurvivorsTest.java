@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.statemachine.host.HostedShard;
@@ -82,7 +83,7 @@ class TwoSurvivorsTest {
         cluster.put(shard, KEYS, KEYS + 1, "n2");
         cluster.assertHas(shard, KEYS + 1);
         assertThat(cluster.members(shard)).isEqualTo(members);
-        Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> assertThat(
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         cluster.admin.digests(shard).values().stream()
                                 .map(digest -> digest.required("lsn") + " " + digest.required("sha256"))
                                 .distinct())

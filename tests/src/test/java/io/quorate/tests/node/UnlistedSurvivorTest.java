@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.failover.recovery.ClusterRecovery;
 import io.quorate.failover.recovery.RecoveryResult;
 import io.quorate.failover.recovery.plan.ShardRecovery;
@@ -21,6 +22,7 @@ import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.shard.apply.SkipMark;
@@ -60,12 +62,12 @@ class UnlistedSurvivorTest {
     }
 
     private static void await(Callable<Boolean> condition) {
-        Awaitility.await().atMost(Nodes.PATIENCE).until(condition);
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).until(condition);
     }
 
     private RecoveryResult recoverFrom(String seed, String lost, Consumer<String> progress) {
-        try (ClusterAdmin admin =
-                new ClusterAdmin(List.of(cluster.nodes.address(seed)), Optional.empty(), Nodes.PATIENCE, line -> {})) {
+        try (ClusterAdmin admin = new ClusterAdmin(
+                List.of(cluster.nodes.address(seed)), Optional.empty(), LocalCluster.TIMEOUT, line -> {})) {
             ClusterRecovery recovery = new ClusterRecovery(admin, progress);
             return recovery.recover(recovery.plan(Set.copyOf(LossScenario.ids(lost))));
         }
@@ -80,7 +82,8 @@ class UnlistedSurvivorTest {
 
     @Test
     void aNodeThatJoinedWhileTheSeedWasDownSuppliesItsWrites() throws IOException {
-        cluster = new LossScenario(directory, "n2 n3 n1");
+        cluster = new LossScenario(
+                LocalCluster.embedded(directory, name -> new LogApplication()).withRealPeriods(), "n2 n3 n1");
         ShardId raft = cluster.create("raft", Consensus.RAFT, "n2 n3 n1");
         ShardId paxos = cluster.create("paxos", LossScenario.PAXOS, "n2 n3 n1");
         cluster.put(raft, 0, 1, "n1");
@@ -147,15 +150,15 @@ class UnlistedSurvivorTest {
 
     private JsonNode call(String node, AdminOperation<?, ?> operation, ObjectNode arguments) {
         try (AdminClient client = new AdminClient(Optional.empty())) {
-            return client.call(cluster.nodes.address(node), operation.name(), arguments, Nodes.PATIENCE);
+            return client.call(cluster.nodes.address(node), operation.name(), arguments, LocalCluster.TIMEOUT);
         }
     }
 
     @Test
     void lostMetadataIsRebuiltThroughASeedWithoutShards() throws IOException {
         cluster = new LossScenario(directory, "n1");
-        cluster.admin.addNode(cluster.nodes.start("n2"));
-        cluster.admin.addNode(cluster.nodes.start("n3"));
+        cluster.admin.addNode(cluster.nodes.start("n2").address());
+        cluster.admin.addNode(cluster.nodes.start("n3").address());
         ShardId raft = cluster.create("raft", Consensus.RAFT, "n2");
         List<ShardId> kept = List.of(
                 raft,
@@ -199,7 +202,7 @@ class UnlistedSurvivorTest {
     private static void assertUnfinished(ShardHost host) {
         assertThat(host.authority().problems()).anyMatch(problem -> problem.contains("has not finished"));
         MetadataShard metadata = new MetadataShard(host.find(ShardId.METADATA).orElseThrow());
-        Awaitility.await().atMost(Nodes.PATIENCE).untilAsserted(() -> assertThatThrownBy(
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThatThrownBy(
                         metadata::groups, "no sweep of chunks yet")
                 .hasMessageContaining("may lack shards"));
     }
@@ -218,8 +221,8 @@ class UnlistedSurvivorTest {
         await(() -> cluster.host("n1").shards().authority().facts().lost().contains(lost));
         try (AdminClient delayed = new AdminClient(Optional.empty())) {
             delayed.sendAs(lost);
-            assertThatThrownBy(
-                            () -> delayed.call(cluster.nodes.address("n2"), "shard.close", descriptor, Nodes.PATIENCE))
+            assertThatThrownBy(() ->
+                            delayed.call(cluster.nodes.address("n2"), "shard.close", descriptor, LocalCluster.TIMEOUT))
                     .hasMessageContaining("declared lost");
         }
     }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -51,7 +52,7 @@ class UpgradeTest {
         return admin.leader(shard).path("versions").path("applyVersion").asInt();
     }
 
-    private static void append(Nodes nodes, ShardId shard) {
+    private static void append(LocalCluster nodes, ShardId shard) {
         try (QuorateClient client = nodes.client()) {
             assertThat(client.shard(shard).appendAndWait(Bytes.utf8("text"))).isInstanceOf(Committed.class);
         }
@@ -60,11 +61,10 @@ class UpgradeTest {
     @Test
     void aShardBeginsWithWhatAllMembersHaveAndIsUpgradedOnceAllHaveMore() throws IOException {
         ShardId shard = new ShardId("early");
-        try (Nodes nodes = new Nodes(directory, node -> new VersionedCounter(builds.getOrDefault(node, Build.OLD)))) {
+        try (LocalCluster nodes =
+                LocalCluster.embedded(directory, node -> new VersionedCounter(builds.getOrDefault(node, Build.OLD)))) {
             builds.put("n1", Build.NEW);
-            for (String node : List.of("n1", "n2")) {
-                nodes.start(node);
-            }
+            nodes.startAll(2);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(2);
                 admin.createShard(shard, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
@@ -83,7 +83,7 @@ class UpgradeTest {
                 builds.put("n2", Build.NEW);
                 nodes.start("n2");
                 JsonNode raised = Awaitility.await("upgraded")
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(LocalCluster.TIMEOUT)
                         .ignoreException(AdminException.class)
                         .until(
                                 () -> admin.upgradeShard(shard, OptionalInt.empty(), false),
@@ -98,7 +98,7 @@ class UpgradeTest {
                 ShardId late = new ShardId("late");
                 admin.createShard(late, VersionedCounter.NAME, List.of(), 2, SuiteEngine.consensus());
                 Awaitility.await("the new shard at the newest version")
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(LocalCluster.TIMEOUT)
                         .until(() -> {
                             admin.upgradeShard(late, OptionalInt.empty(), false);
                             return applyVersion(admin, late) == 2;
@@ -112,17 +112,15 @@ class UpgradeTest {
     @Test
     void aShardBeginsWithTheNewestVersionAlthoughAMemberIsLate() throws IOException {
         ShardId shard = new ShardId("waited");
-        try (Nodes nodes = new Nodes(directory, node -> new VersionedCounter(Build.NEW))) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new VersionedCounter(Build.NEW))) {
+            nodes.startAll(3);
             Consumer<String> lateMember = line -> {
                 if (line.contains("waits for members")) {
                     startAndAwait(nodes, "n3", shard);
                 }
             };
             try (ClusterAdmin admin =
-                    new ClusterAdmin(nodes.addresses(), Optional.empty(), Nodes.PATIENCE, lateMember)) {
+                    new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, lateMember)) {
                 admin.init(3);
                 nodes.stop("n3");
                 admin.createShard(
@@ -136,11 +134,11 @@ class UpgradeTest {
         }
     }
 
-    private static void startAndAwait(Nodes nodes, String node, ShardId shard) {
+    private static void startAndAwait(LocalCluster nodes, String node, ShardId shard) {
         assertThatCode(() -> nodes.start(node)).doesNotThrowAnyException();
         try (ClusterAdmin admin = nodes.admin()) {
             Awaitility.await(node + " answers for the shard")
-                    .atMost(Nodes.PATIENCE)
+                    .atMost(LocalCluster.TIMEOUT)
                     .until(() -> admin.upgradeShard(shard, OptionalInt.of(2), true)
                             .path("objections")
                             .isEmpty());
@@ -149,9 +147,9 @@ class UpgradeTest {
 
     @Test
     void aNodeWithoutTheFeatureLevelOfTheClusterIsNotRegistered() throws IOException {
-        try (Nodes nodes = new Nodes(directory, node -> new VersionedCounter(Build.NEW));
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new VersionedCounter(Build.NEW));
                 AdminClient client = new AdminClient(Optional.empty())) {
-            String address = nodes.start("n1");
+            String address = nodes.start("n1").address();
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(1);
             }
@@ -161,7 +159,7 @@ class UpgradeTest {
                     .put("peer", "n9.0000000000000009")
                     .put("address", "127.0.0.1:9");
             stranger.putObject("featureLevels").put("oldest", 2).put("newest", 3);
-            assertThatThrownBy(() -> client.call(address, "nodes.register", stranger, Nodes.PATIENCE))
+            assertThatThrownBy(() -> client.call(address, "nodes.register", stranger, LocalCluster.TIMEOUT))
                     .isInstanceOfSatisfying(AdminException.class, refusal -> {
                         assertThat(refusal.error()).isEqualTo("FEATURE_LEVEL");
                         assertThat(refusal.getMessage())
@@ -177,9 +175,9 @@ class UpgradeTest {
                 CompletableFuture.completedFuture(Bytes.utf8("{\"featureLevels\":{\"oldest\":1,\"newest\":1},"
                         + "\"node\":\"n9\",\"peer\":\"n9.0000000000000009\",\"address\":\"127.0.0.1:9\"}")));
         Server stranger = NettyServerBuilder.forPort(0).addService(old).build().start();
-        try (Nodes nodes = new Nodes(directory, node -> new VersionedCounter(Build.NEW));
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new VersionedCounter(Build.NEW));
                 AdminClient client = new AdminClient(Optional.empty())) {
-            String address = nodes.start("n1");
+            String address = nodes.start("n1").address();
             try (ClusterAdmin admin = nodes.admin()) {
                 FirstReleaseInit.run(address);
                 admin.init(1); // a repetition raises nothing
@@ -191,14 +189,14 @@ class UpgradeTest {
                         .put("shard", "odd")
                         .put("application", "kv")
                         .put("consensus", "solo");
-                assertThatThrownBy(() -> client.call(address, "shards.create", creation, Nodes.PATIENCE))
+                assertThatThrownBy(() -> client.call(address, "shards.create", creation, LocalCluster.TIMEOUT))
                         .hasMessageContaining("'solo' needs feature level 7");
                 ObjectNode registration = JsonNodeFactory.instance
                         .objectNode()
                         .put("peer", "n9.0000000000000009")
                         .put("address", "127.0.0.1:" + stranger.getPort());
                 registration.putObject("featureLevels").put("oldest", 1).put("newest", 1);
-                client.call(address, "nodes.register", registration, Nodes.PATIENCE);
+                client.call(address, "nodes.register", registration, LocalCluster.TIMEOUT);
 
                 assertThat(admin.upgradeShard(META, OptionalInt.empty(), true).path("objections"))
                         .singleElement()
@@ -218,7 +216,7 @@ class UpgradeTest {
                                 address,
                                 "nodes.register",
                                 registration.put("peer", "n8.0000000000000008"),
-                                Nodes.PATIENCE))
+                                LocalCluster.TIMEOUT))
                         .hasMessageContaining("n8 has feature levels 1");
             }
         } finally {

@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.ShardVerification.Replica;
 import io.quorate.statemachine.host.ShardVerification.Result;
@@ -59,7 +60,8 @@ class VerifyTest {
             store.write(damage, store.position());
 
             assertThat(nodes.verify(shard)).containsExactly(Result.DIFFERENT, Result.EQUAL, Result.EQUAL);
-            await().atMost(Nodes.PATIENCE).until(() -> nodes.setAside(1, shard).size() == 1);
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> nodes.setAside(1, shard).size() == 1);
             assertThat(nodes.verify(shard)).containsExactly(Result.DIFFERENT, Result.EQUAL, Result.EQUAL);
             assertThat(nodes.setAside(1, shard).get(0).reason())
                     .contains("peers add " + shard + " " + nodes.address(1));
@@ -77,7 +79,8 @@ class VerifyTest {
         ShardId shard = nodes.create("s", "impure", Consensus.RAFT);
         nodes.put(shard, "a");
 
-        await().atMost(Nodes.PATIENCE.multipliedBy(3)).until(() -> ReplicaComparisons.differing(nodes.data(3)) == 1);
+        await().atMost(LocalCluster.TIMEOUT.multipliedBy(3))
+                .until(() -> ReplicaComparisons.differing(nodes.data(3)) == 1);
         nodes.stop(3);
         nodes.start(3);
         assertThat(nodes.status(3, shard).health().orElseThrow()).contains("states differ", "quorate verify s");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
@@ -46,10 +47,8 @@ class WipedNodeTest {
     @Test
     void aWipedNodeIsAddedOnlyOnceItsEarlierLifeIsOut() throws IOException {
         NodeId third = new NodeId("n3");
-        try (Nodes nodes = new Nodes(directory, node -> new Ledger())) {
-            for (String node : List.of("n1", "n2", "n3")) {
-                nodes.start(node);
-            }
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new Ledger())) {
+            nodes.startAll(3);
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 admin.createShard(SHARD, KvApplication.NAME, List.of(), 3, SuiteEngine.consensus());
@@ -61,7 +60,7 @@ class WipedNodeTest {
                 Set<String> before = peersOn(admin, third);
                 nodes.stop("n3");
                 DurableFiles.deleteTree(directory.resolve("n3"));
-                String address = nodes.start("n3");
+                String address = nodes.start("n3").address();
 
                 assertThatThrownBy(() -> admin.addPeer(SHARD, address, true))
                         .isInstanceOfSatisfying(AdminException.class, refusal -> {
@@ -75,7 +74,7 @@ class WipedNodeTest {
                 admin.addPeer(SHARD, address, true);
                 assertThat(peersOn(admin, third)).hasSize(1).doesNotContainAnyElementsOf(before);
                 Awaitility.await("equal digests on three voters")
-                        .atMost(Nodes.PATIENCE)
+                        .atMost(LocalCluster.TIMEOUT)
                         .ignoreException(AdminException.class)
                         .until(() -> {
                             Set<String> digests = admin.digests(SHARD).values().stream()

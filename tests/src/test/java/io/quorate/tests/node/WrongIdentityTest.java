@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -37,15 +38,15 @@ class WrongIdentityTest {
     @TempDir
     Path directory;
 
-    private Nodes nodes;
-    private Nodes others;
+    private LocalCluster nodes;
+    private LocalCluster others;
     private ClusterAdmin admin;
     private ClusterId cluster;
 
     @BeforeEach
     void foundOnTwo() throws IOException {
-        nodes = new Nodes(directory.resolve("a"), node -> new Ledger());
-        others = new Nodes(directory.resolve("b"), node -> new Ledger());
+        nodes = LocalCluster.embedded(directory.resolve("a"), node -> new Ledger());
+        others = LocalCluster.embedded(directory.resolve("b"), node -> new Ledger());
         nodes.start("n1");
         nodes.start("n2");
         admin = nodes.admin();
@@ -71,7 +72,7 @@ class WrongIdentityTest {
     void aSecondNodeOfANameIsRefusedUntilTheFirstIsRemoved() throws IOException {
         NodeId second = new NodeId("n2");
         PeerId first = nodes.node("n2").identity().peer();
-        String address = others.start("n2");
+        String address = others.start("n2").address();
         assertRefused(
                 "NAME_TAKEN",
                 () -> admin.addPeer(SHARD, address, true),
@@ -97,14 +98,14 @@ class WrongIdentityTest {
         try (AdminClient raw = new AdminClient(Optional.empty())) {
             assertRefused(
                     "ADDRESS_IN_USE",
-                    () -> raw.call(metadata, "nodes.register", stranger, Nodes.PATIENCE),
+                    () -> raw.call(metadata, "nodes.register", stranger, LocalCluster.TIMEOUT),
                     nodes.address("n2") + " is that of " + second);
         }
     }
 
     @Test
     void aNodeOfAnotherClusterIsNotTalkedIntoThisOne() throws IOException {
-        String address = others.start("n3");
+        String address = others.start("n3").address();
         ClusterId other;
         try (ClusterAdmin theirs = others.admin()) {
             other = theirs.init(1);
@@ -112,7 +113,7 @@ class WrongIdentityTest {
         assertThat(other).isNotEqualTo(cluster);
         assertRefused("WRONG_CLUSTER", () -> admin.addPeer(SHARD, address, true), "n3 is part of cluster " + other);
         List<String> mixed = List.of(nodes.address("n1"), address);
-        try (ClusterAdmin both = new ClusterAdmin(mixed, Optional.empty(), Nodes.PATIENCE, line -> {})) {
+        try (ClusterAdmin both = new ClusterAdmin(mixed, Optional.empty(), LocalCluster.TIMEOUT, line -> {})) {
             assertRefused("WRONG_CLUSTER", () -> both.init(2), cluster.toString(), other.toString());
         }
         assertThat(others.node("n3").identity().cluster()).contains(other);
@@ -123,7 +124,7 @@ class WrongIdentityTest {
         PeerId second = nodes.node("n2").identity().peer();
         admin.addPeer(SHARD, nodes.address("n2"), true);
         nodes.stop("n2");
-        Nodes.image(directory.resolve("a/n2"), directory.resolve("b/n2"));
+        DiskImage.copy(directory.resolve("a/n2"), directory.resolve("b/n2"));
         nodes.start("n2");
         nodes.stop("n1"); // only the image's own address book says where the original is
 
@@ -140,8 +141,8 @@ class WrongIdentityTest {
         nodes.stop("n2");
         Files.createDirectories(directory.resolve("b"));
         Files.move(directory.resolve("a/n2"), directory.resolve("b/n2"));
-        String after = others.start("n2");
-        Awaitility.await("the move is known").atMost(Nodes.PATIENCE).until(() -> admin.leader(SHARD)
+        String after = others.start("n2").address();
+        Awaitility.await("the move is known").atMost(LocalCluster.TIMEOUT).until(() -> admin.leader(SHARD)
                 .path("peers")
                 .findValuesAsText("address")
                 .contains(after));

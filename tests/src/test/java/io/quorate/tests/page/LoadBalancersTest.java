@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The recipes for nginx and HAProxy on one cluster. Each balancer has a writer and a watcher in Chromium, which both use a route. */
-@Tag("integration")
+@Tag("release")
 class LoadBalancersTest {
     private final List<BrowserWatcher> watchers = new ArrayList<>();
     private List<RouteWriter> writers;

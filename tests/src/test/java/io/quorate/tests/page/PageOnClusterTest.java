@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The page of n1 in a cluster of three processes. Each change is also checked over gRPC. */
-@Tag("integration")
+@Tag("release")
 class PageOnClusterTest {
     private static final ShardId ORDERS = new ShardId("orders");
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");

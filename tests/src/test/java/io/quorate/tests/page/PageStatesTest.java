@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.openqa.selenium.Keys;
 
 /** The page on generated answers. */
-@Tag("integration")
+@Tag("release")
 class PageStatesTest {
     private static final String NAMES = "tr.shard th";
     private static Browser browser;

@@ -27,6 +27,7 @@ class OperatorSequencesTest {
 
     @Test
     @Tag("chaos")
+    @Tag("faults")
     void manySeedsKeepTheRulesAndReachEveryPairAndAction() {
         List<Sequence.Result> results = Batch.run(seeds(MANY));
 

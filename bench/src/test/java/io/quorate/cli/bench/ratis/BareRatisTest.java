@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The baseline for real: three processes, small loads. */
-@Tag("integration")
+@Tag("release")
 class BareRatisTest {
     private static final List<String> SMALL = List.of("-Xmx256m");
     private static final MeasurementPlan SHORT = new MeasurementPlan(

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rocksdb.RocksDB;
 
-/** Runs stores with other versions of RocksDB, each in a JVM of its own. The integration profile provides the jars. */
+/** Runs stores with other versions of RocksDB, each in a JVM of its own. The release profile provides the jars. */
 class RocksDbVersionsTest {
     private static final String SHIPPED = "10.10.1";
     private static final int KEYS = 4000;
@@ -63,7 +63,7 @@ class RocksDbVersionsTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void eachSupportedVersionContinuesFromTheCheckpointsOfTheOthers() throws Exception {
         List<String> versions = List.of(SHIPPED, "8.8.1", "11.14.0", SHIPPED, "11.14.0", "8.8.1", SHIPPED);
         for (int round = 0; round < versions.size(); round++) {
@@ -72,7 +72,7 @@ class RocksDbVersionsTest {
     }
 
     @Test
-    @Tag("integration")
+    @Tag("release")
     void anUnsupportedVersionTouchesNoData() throws Exception {
         assertThat(run("7.10.2", 0)).contains("has rocksdbjni 7.10.2", "rocksdbjni-7.10.2.jar", "8.8 to 11.x");
         assertThat(directory.resolve("data")).isEmptyDirectory();

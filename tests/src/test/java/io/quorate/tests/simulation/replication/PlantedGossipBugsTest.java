@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** The random runs, unchanged, must find each planted bug. */
-@Tag("integration")
+@Tag("chaos")
 class PlantedGossipBugsTest {
     private static final int MAX_SEEDS = 10_000;
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.raft.node.NodeSync;
 import io.quorate.statemachine.raft.node.RaftNode;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -231,8 +232,18 @@ final class NodesLedByFirst implements AutoCloseable {
     @Override
     public void close() throws IOException {
         links.close();
-        for (RaftNode node : nodes.values()) {
+        // Ratis waits seconds for the streams of each node, so they close side by side.
+        CompletableFuture.allOf(nodes.values().stream()
+                        .map(node -> CompletableFuture.runAsync(() -> close(node), work -> new Thread(work).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
+    }
+
+    private static void close(RaftNode node) {
+        try {
             node.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }
