@@ -58,6 +58,9 @@ public final class EvacuationSteps {
     /** The moves that this instance has chosen, as opposed to those that it has adopted. */
     private final Set<ShardId> chosenHere = new HashSet<>();
 
+    /** An evacuation is continued after its runner has failed. That node may be restarting, and may be the only target. */
+    private final long returnBy;
+
     private EvacuationState state;
     private EvacuationSurvey survey;
     private List<Replica> replicas = List.of();
@@ -87,6 +90,7 @@ public final class EvacuationSteps {
         this.journal = journal;
         this.users = users;
         this.newcomer = state.newcomer();
+        this.returnBy = state.chunkUse().isPresent() ? admin.calls().deadline() : System.nanoTime();
         survey();
         if (!removed && state.chunkUse().isEmpty()) {
             newcomer.ifPresent(peer -> replicas.forEach(replica -> checkHasNoPlace(replica, peer)));
@@ -94,7 +98,7 @@ public final class EvacuationSteps {
     }
 
     private void survey() {
-        survey = new EvacuationSurvey(admin, node);
+        survey = new EvacuationSurvey(admin, node, returnBy);
         removed = !survey.isRegistered();
         if (removed) {
             admin.typed().removableNode(node); // throws if the cluster never had it

@@ -3,6 +3,8 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
@@ -36,6 +38,7 @@ final class EvacuationSurvey {
 
     private final ClusterAdmin admin;
     private final NodeId node;
+    private final long returnBy;
     private final Map<NodeId, NodeRecord> nodes = new TreeMap<>();
     private final List<ShardRecord> shards = new ArrayList<>();
     private final Map<PeerId, NodeStatus> statusByPeer = new HashMap<>();
@@ -43,7 +46,9 @@ final class EvacuationSurvey {
     private final Map<ShardId, Set<Peer>> confirmed = new HashMap<>();
     private final Map<ShardId, AdminException> unknown = new LinkedHashMap<>();
 
-    EvacuationSurvey(ClusterAdmin admin, NodeId node) {
+    /** @param returnBy until when, by {@link System#nanoTime}, a shard without a target waits for a silent node */
+    EvacuationSurvey(ClusterAdmin admin, NodeId node, long returnBy) {
+        this.returnBy = returnBy;
         this.admin = admin;
         this.node = node;
         admin.calls().nodes(admin.calls().deadline()).forEach(record -> nodes.put(record.node(), record));
@@ -200,25 +205,48 @@ final class EvacuationSurvey {
                         .map(NodeRecord::zone)
                         .orElse(""))
                 .toList();
-        List<ReplacementCandidate> candidates = nodes.values().stream()
-                .filter(other -> answers(other.node()) && !excluded.contains(other.node()))
+        List<ReplacementCandidate> eligible = nodes.values().stream()
+                .filter(other -> !excluded.contains(other.node()))
                 .filter(other -> other.chunks() != ChunkUse.NONE || spares.contains(other.node()))
                 .filter(other ->
                         members.stream().noneMatch(peer -> peer.id().node().equals(other.node())))
                 .map(other -> new ReplacementCandidate(
                         other.node(), other.zone(), spares.contains(other.node()), load.getOrDefault(other.node(), 0)))
                 .toList();
-        return ReplacementCandidate.rank(candidates, stayingZones).stream()
+        List<NodeId> ranked = ReplacementCandidate.rank(eligible, stayingZones).stream()
                 .filter(candidate -> !role.votes()
                         || candidate.keepsZonesApart(nodes.get(node).zone(), stayingZones))
                 .map(ReplacementCandidate::node)
+                .toList();
+        if (!ranked.isEmpty() && ranked.stream().noneMatch(this::answers)) {
+            awaitAny(ranked);
+        }
+        return ranked.stream()
+                .filter(this::answers)
                 .findFirst()
                 .orElseThrow(() -> new AdminException(
                         "NO_TARGET",
-                        (candidates.isEmpty()
+                        (eligible.stream().map(ReplacementCandidate::node).noneMatch(this::answers)
                                         ? "every other node is a member already, down, drained or in maintenance"
                                         : "every available node would put more voters into one zone")
                                 + "; add a node with 'quorate nodes add'"));
+    }
+
+    /** Asks the nodes again, since they may have returned after the survey. */
+    private void awaitAny(List<NodeId> silent) {
+        if (!ClusterCalls.remaining(returnBy).isZero()) {
+            admin.progress().accept("waiting for " + silent + ", since no other node can take the shard");
+        }
+        Attempts.settled(
+                returnBy,
+                "one of " + silent,
+                () -> {
+                    admin.typed().status().stream()
+                            .filter(status -> silent.contains(status.node()))
+                            .forEach(status -> statusByPeer.put(status.peer(), status));
+                    return silent.stream().anyMatch(this::answers);
+                },
+                returned -> returned);
     }
 
     boolean answers(NodeId other) {
