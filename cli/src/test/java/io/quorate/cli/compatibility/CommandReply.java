@@ -8,6 +8,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.Arrays;
+import picocli.CommandLine;
 
 /** The exit status and the output of a command that ran with {@code --json}. */
 record CommandReply(int status, String out, String err) {
@@ -15,11 +16,14 @@ record CommandReply(int status, String out, String err) {
 
     /** Runs a command of the build on the class path, in this JVM. */
     static CommandReply of(String line, Path directory) {
+        String[] arguments = arguments(line, directory);
+        return run(Main.commandLineFor(arguments), arguments);
+    }
+
+    private static CommandReply run(CommandLine commands, String[] arguments) {
         StringWriter out = new StringWriter();
         StringWriter err = new StringWriter();
-        String[] arguments = arguments(line, directory);
-        int status = Main.commandLineFor(arguments)
-                .setOut(new PrintWriter(out, true))
+        int status = commands.setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(arguments);
         return new CommandReply(status, out.toString(), err.toString());
@@ -27,7 +31,8 @@ record CommandReply(int status, String out, String err) {
 
     /** Runs a command for a caller with another class loader, and returns the status, the output and the errors. */
     static String[] parts(String line, Path directory) {
-        CommandReply reply = of(line, directory);
+        // Release 0.1 can build only the whole tree of commands.
+        CommandReply reply = run(Main.commandLine(), arguments(line, directory));
         return new String[] {Integer.toString(reply.status()), reply.out(), reply.err()};
     }
 
