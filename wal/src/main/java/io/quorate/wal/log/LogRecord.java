@@ -252,7 +252,7 @@ public final class LogRecord {
         return withKeyDigest(key.digest());
     }
 
-    private LogRecord withKeyDigest(Bytes digest) {
+    LogRecord withKeyDigest(Bytes digest) {
         int fenced = encoded.at(FLAGS_AT) & FENCED;
         Bytes fence = encoded.slice(HEADER_BYTES, payloadAt(fenced) - HEADER_BYTES);
         ByteBuffer both = ByteBuffer.allocate(fence.length() + digest.length())

@@ -74,6 +74,16 @@ class LogRecordTest {
     @Property
     void decodesAnyHeaderWithARightChecksumToItselfOrRefusesIt(
             @ForAll("records") LogRecord record, @ForAll @IntRange(min = 8, max = 31) int at, @ForAll byte value) {
+        assertDecodedToItselfOrRefused(record, at, value);
+    }
+
+    /** A flag makes the first bytes of the payload a condition, which random bytes seldom try. */
+    @Property(tries = 200)
+    void decodesAnyFlagsToItselfOrRefusesThem(@ForAll("bytes") Bytes payload, @ForAll @IntRange(max = 8) int flags) {
+        assertDecodedToItselfOrRefused(LogRecord.sessionless(EntryKind.USER, payload), 11, (byte) flags);
+    }
+
+    private static void assertDecodedToItselfOrRefused(LogRecord record, int at, byte value) {
         byte[] forged = record.encoded().toArray();
         forged[at] = value;
         ByteBuffer.wrap(forged).putInt(4, Bytes.wrap(forged).crc32c(8, forged.length - 8));
@@ -81,7 +91,12 @@ class LogRecordTest {
             LogRecord found = LogRecord.decode(Bytes.wrap(forged), 0);
             assertThat(found.encoded()).isEqualTo(Bytes.wrap(forged));
             WriterId writer = new WriterId(found.writer());
-            assertThat(LogRecord.of(found.kind(), writer, found.sequence(), found.lowWater(), found.payload()))
+            LogRecord plain = LogRecord.of(found.kind(), writer, found.sequence(), found.lowWater(), found.payload());
+            LogRecord rebuilt = found.fence()
+                    .map(plain::fencedBy)
+                    .or(() -> found.timer().map(plain::firedBy))
+                    .orElse(plain);
+            assertThat(found.keyDigest().map(rebuilt::withKeyDigest).orElse(rebuilt))
                     .isEqualTo(found);
         } catch (CorruptFormatException expected) {
             assertThat(expected).hasMessageContaining("record");
