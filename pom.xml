@@ -89,7 +89,7 @@
     <test.compiler.level>1</test.compiler.level>
     <test.jvm.args>-Xmx1g -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -XX:ReservedCodeCacheSize=160m -XX:TieredStopAtLevel=${test.compiler.level}</test.jvm.args>
     <!-- JVMs that run a module's tests side by side. -->
-    <test.jvms>1</test.jvms>
+    <test.jvms>2</test.jvms>
   </properties>
 
   <dependencyManagement>
@@ -216,6 +216,7 @@
       <id>integration</id>
       <properties>
         <includedTags>integration</includedTags>
+        <test.jvms>3</test.jvms>
         <checkstyle.skip>true</checkstyle.skip>
         <spotless.check.skip>true</spotless.check.skip>
         <excludedTags>release | chaos | jmh</excludedTags>
@@ -242,6 +243,7 @@
       <id>chaos</id>
       <properties>
         <includedTags>chaos</includedTags>
+        <test.jvms>1</test.jvms>
         <excludedTags/>
         <test.compiler.level>4</test.compiler.level>
       </properties>
@@ -261,6 +263,7 @@
       <id>jmh</id>
       <properties>
         <includedTags>jmh</includedTags>
+        <test.jvms>1</test.jvms>
         <excludedTags/>
         <test.compiler.level>4</test.compiler.level>
       </properties>

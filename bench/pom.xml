@@ -12,11 +12,6 @@
   <name>Quorate bench</name>
   <description>The benchmarks. As the last module of the command, it also builds the runnable jar and the distribution</description>
 
-  <properties>
-    <!-- Commands mostly wait for nodes. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId></dependency>

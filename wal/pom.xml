@@ -12,16 +12,6 @@
   <name>Quorate wal</name>
   <description>The replicated-log SPI, entries and their codec, writer sessions and idempotent apply</description>
 
-  <properties>
-    <!-- The simulations take one core each. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
-  <profiles>
-    <!-- Measurements run alone. -->
-    <profile><id>jmh</id><properties><test.jvms>1</test.jvms></properties></profile>
-  </profiles>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-topology</artifactId></dependency>
     <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId></dependency>

@@ -13,16 +13,6 @@
   <name>Quorate cluster</name>
   <description>What a cluster's nodes say to each other: metadata, administration, status and log shipping</description>
 
-  <properties>
-    <!-- Tests of real servers mostly wait. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
-  <profiles>
-    <!-- What disturbs the machine runs alone. -->
-    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
-  </profiles>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>

@@ -13,16 +13,6 @@
   <name>Quorate state-machine</name>
   <description>The embeddable node, with its stripes and subscriptions; brings the client, store, shard, raft and cluster modules</description>
 
-  <properties>
-    <!-- Tests of real servers mostly wait. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
-  <profiles>
-    <!-- What disturbs the machine runs alone. -->
-    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
-  </profiles>
-
   <dependencies>
     <!-- The libraries are named here too: Maven takes the nearest version, so their depth decides what a user's project gets. -->
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>

@@ -13,16 +13,6 @@
   <name>Quorate raft</name>
   <description>The Raft engine and the state machine for Apache Ratis</description>
 
-  <properties>
-    <!-- Tests of real servers mostly wait. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
-  <profiles>
-    <!-- What disturbs the machine runs alone. -->
-    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
-  </profiles>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-shard</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>

@@ -13,16 +13,6 @@
   <name>Quorate shard</name>
   <description>A shard's replica on any engine: its life cycle, reads, writes and comparison with others</description>
 
-  <properties>
-    <!-- Tests of real servers mostly wait. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
-  <profiles>
-    <!-- What disturbs the machine runs alone. -->
-    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
-  </profiles>
-
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-store</artifactId></dependency>

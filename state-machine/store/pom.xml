@@ -13,14 +13,7 @@
   <name>Quorate store</name>
   <description>The state of one replica: applying entries, sessions, checkpoints and the state store, RocksDB by default</description>
 
-  <properties>
-    <!-- Tests of real servers mostly wait. -->
-    <test.jvms>2</test.jvms>
-  </properties>
-
   <profiles>
-    <!-- What disturbs the machine runs alone. -->
-    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
     <!-- The oldest and newest supported version of RocksDB and an unsupported one, for RocksDbVersionsTest. -->
     <profile>
       <id>release</id>

@@ -47,10 +47,13 @@ class StoredDataTest {
     /** The data of release 0.4, whose three clusters take too long for the smoke set. */
     private static final Path LEVEL_TEN = Baselines.DIRECTORY.resolve("70b7030e/data.zip");
 
+    /** The data of release 0.2, which takes too long as well. */
+    private static final Path LEVEL_EIGHT = Baselines.DIRECTORY.resolve("16f9d549/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
-                .filter(zip -> !isBase(zip) && !zip.equals(LEVEL_TEN))
+                .filter(zip -> !isBase(zip) && !zip.equals(LEVEL_EIGHT) && !zip.equals(LEVEL_TEN))
                 .toList();
     }
 
@@ -76,6 +79,12 @@ class StoredDataTest {
     @Tag("integration")
     void dataOfOlderFeaturesThatALaterReleaseWroteIsReadInFull(Path zip) throws IOException {
         runChecks(zip);
+    }
+
+    @Test
+    @Tag("integration")
+    void dataOfFeatureLevelEightIsReadInFullAndTakesNewWrites() throws IOException {
+        runChecks(LEVEL_EIGHT);
     }
 
     @Test
