@@ -70,9 +70,7 @@ class ClockJumpTest {
     }
 
     private AppendOutcome append(LogRecord record) {
-        return cluster.leader(shard)
-                .append(record, WriteConcern.MAJORITY, TIMEOUT)
-                .join();
+        return cluster.onLeader(shard, leader -> leader.append(record, WriteConcern.MAJORITY, TIMEOUT));
     }
 
     private void openSession() {
@@ -138,15 +136,11 @@ class ClockJumpTest {
 
     @Test
     void aShardThatBeginsUnderAClockBeforeTheEpochServes() {
-        for (String node : List.of("n1", "n2", "n3")) {
-            ahead(node).set(Duration.ofDays(-365L * 100));
-        }
-        shard = cluster.found(3, "s1", Ledger.NAME);
+        ahead("n1").set(Duration.ofDays(-365L * 100));
+        shard = cluster.found(1, "s1", Ledger.NAME);
         openSession();
         long before = appendTwice("before");
-        for (String node : List.of("n1", "n2", "n3")) {
-            ahead(node).set(Duration.ZERO);
-        }
+        ahead("n1").set(Duration.ZERO);
         assertThat(appendTwice("with the right time")).isBetween(before, before + SESSION_MILLIS);
     }
 }

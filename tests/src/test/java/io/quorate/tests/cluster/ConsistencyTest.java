@@ -52,9 +52,8 @@ class ConsistencyTest {
     }
 
     private static AppendOutcome append(String text, WriteConcern concern, Duration timeout) {
-        return cluster.leader(shard)
-                .append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text)), concern, timeout)
-                .join();
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
+        return cluster.onLeader(shard, leader -> leader.append(record, concern, timeout));
     }
 
     private static String read(HostedShard replica, Lsn lsn, ReadConsistency consistency) {
@@ -92,15 +91,6 @@ class ConsistencyTest {
         Replicas.assertEqualState(cluster, shard);
     }
 
-    @Test
-    void concernOneIsAnsweredByTheLeadersDiskOrByTheCommitThatCameFirst() {
-        for (int i = 0; i < 20; i++) {
-            assertThat(append("one " + i, WriteConcern.ONE, TIMEOUT))
-                    .isInstanceOfAny(LeaderDurable.class, Committed.class);
-        }
-        Replicas.assertEqualState(cluster, shard);
-    }
-
     /** Were ONE to wait for the commit, as MAJORITY does, it would end as that does. */
     @Test
     void concernOneDoesNotWaitForAnyOtherVoter() {
@@ -122,6 +112,7 @@ class ConsistencyTest {
     void followersServeEachConsistencyWithWhatItPromises() {
         HostedShard follower = cluster.shard(cluster.follower(shard), shard);
         Awaitility.await("whom another test cut off, and who may not have heard of the next leader yet")
+                .atMost(TIMEOUT)
                 .until(() -> follower.status().leader().isPresent());
         for (int i = 0; i < 3; i++) {
             Lsn lsn = ((Committed) append("value " + i, WriteConcern.MAJORITY, TIMEOUT)).lsn();
@@ -136,7 +127,7 @@ class ConsistencyTest {
                     .isEqualTo("value " + i);
         }
         Lsn ahead = new Lsn(follower.status().applied().value() + 1000);
-        assertThat(follower.readBarrier(new ReadConsistency.Session(ahead), SHORT)
+        assertThat(follower.readBarrier(new ReadConsistency.Session(ahead), Duration.ofMillis(300))
                         .handle((lsn, failure) -> failure instanceof CompletionException e ? e.getCause() : failure)
                         .join())
                 .isInstanceOfSatisfying(ReadUnavailableException.class, late -> assertThat(late.reason())

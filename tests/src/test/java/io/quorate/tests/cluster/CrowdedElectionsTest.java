@@ -36,7 +36,7 @@ class CrowdedElectionsTest {
             Awaitility.await(shard.shard().value())
                     .atMost(PATIENCE)
                     .pollDelay(Duration.ZERO)
-                    .untilAsserted(() -> assertThat(cluster.leader(shard)
+                    .untilAsserted(() -> assertThat(Replicas.leader(cluster, shard)
                                     .append(record, concern, PATIENCE)
                                     .join())
                             .isInstanceOf(AppendOutcome.Committed.class));

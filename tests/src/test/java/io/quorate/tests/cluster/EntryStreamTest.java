@@ -137,7 +137,7 @@ class EntryStreamTest {
     }
 
     private AppendOutcome append(Duration timeout) {
-        return cluster.leader(shard)
+        return Replicas.leader(cluster, shard)
                 .append(LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry")), WriteConcern.MAJORITY, timeout)
                 .join();
     }
@@ -206,13 +206,15 @@ class EntryStreamTest {
 
     @Test
     void streamsBeyondTheLimitOfThreadsStayOnGrpc() {
-        start(2, Duration.ofHours(1), Duration.ZERO);
+        // A group that loses its first election must hold another one while the test waits.
+        start(2, Duration.ofSeconds(10), Duration.ZERO);
         List<ShardDescriptor> shards = new ArrayList<>();
         for (int i = 0; i < 68; i++) {
             List<Peer> members = List.of(cluster.peer("n" + (1 + i % 2)), cluster.peer("n" + (2 - i % 2)));
             shards.add(cluster.openEverywhere("more" + i, Ledger.NAME, members));
         }
-        List<HostedShard> leaders = shards.stream().map(cluster::leader).toList();
+        List<HostedShard> leaders =
+                shards.stream().map(more -> Replicas.leader(cluster, more)).toList();
         LogRecord entry = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
         for (int round = 0; round < 20; round++) {
             framedCalls.clear();

@@ -11,8 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 
 /**
@@ -24,7 +25,8 @@ public final class Load implements AutoCloseable {
 
     private final ShardClient shard;
     private final int padding;
-    private final ExecutorService driver = Executors.newSingleThreadExecutor(task -> {
+    private final long pauseMillis;
+    private final ScheduledExecutorService driver = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "load");
         thread.setDaemon(true);
         return thread;
@@ -35,7 +37,8 @@ public final class Load implements AutoCloseable {
     private long sent;
     private boolean stopping;
 
-    private Load(ShardClient shard, int lanes, int padding) {
+    private Load(ShardClient shard, int lanes, int padding, long pauseMillis) {
+        this.pauseMillis = pauseMillis;
         this.shard = shard;
         this.padding = padding;
         this.lanesRunning = new CountDownLatch(lanes);
@@ -43,7 +46,16 @@ public final class Load implements AutoCloseable {
 
     /** @param padding bytes added to each payload */
     public static Load start(ShardClient shard, int lanes, int padding) {
-        Load load = new Load(shard, lanes, padding);
+        return start(shard, lanes, padding, 0);
+    }
+
+    /** Starts lanes that pause after each append, for tests that need traffic while they wait for something else. */
+    static Load paced(ShardClient shard, int lanes, int padding) {
+        return start(shard, lanes, padding, 20);
+    }
+
+    private static Load start(ShardClient shard, int lanes, int padding, long pauseMillis) {
+        Load load = new Load(shard, lanes, padding, pauseMillis);
         for (int lane = 0; lane < lanes; lane++) {
             int number = lane;
             load.driver.execute(() -> load.next(number));
@@ -77,7 +89,11 @@ public final class Load implements AutoCloseable {
                         outcome != null ? outcome : new AppendOutcome.Indeterminate("failed with a bug: " + bug));
             }
         }
-        next(lane);
+        if (pauseMillis == 0) {
+            next(lane);
+        } else {
+            driver.schedule(() -> next(lane), pauseMillis, TimeUnit.MILLISECONDS);
+        }
     }
 
     public synchronized int acknowledgedSoFar() {

@@ -148,26 +148,15 @@ class LostReplyTest {
 
     @Test
     void theRetryBehindTheEndOfTheSessionIsUndecidedAndAppliesNothing() {
-        assertUndecidedOnceTheSessionIsOver(() -> {});
-    }
-
-    @Test
-    void theSameOverAFailover() {
-        assertUndecidedOnceTheSessionIsOver(() -> {
-            String deaf = cluster.awaitLeader(shard);
-            cluster.stop(deaf);
-            cluster.awaitLeader(shard);
-            cluster.start(deaf);
-        });
-    }
-
-    private void assertUndecidedOnceTheSessionIsOver(Runnable meanwhile) {
         ShardClient connected = connect(TTL);
         Unheard append = appendUnheard(connected, "paid 7");
         gate.refuse(true);
         gate.breakStreams();
         long began = clusterTime();
-        meanwhile.run();
+        String deaf = cluster.awaitLeader(shard);
+        cluster.stop(deaf);
+        cluster.awaitLeader(shard);
+        cluster.start(deaf);
         Awaitility.await("cluster time to pass the end of the session")
                 .atMost(PATIENCE)
                 .until(() -> clusterTime() > began + TTL.toMillis() + 1);

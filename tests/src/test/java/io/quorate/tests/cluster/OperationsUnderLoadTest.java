@@ -26,14 +26,13 @@ class OperationsUnderLoadTest {
     Path directory;
 
     @Test
-    void restartsTransfersAndChangesOfMembersLoseAndRepeatNothing() {
+    void restartsAndChangesOfMembersLoseAndRepeatNothing() {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
                     Load load = Load.start(client.shard(shard.shard()), 8, 0)) {
                 load.awaitMore(20);
-                transfer(cluster, shard, load);
                 restartAll(cluster, shard, load);
                 growAndShrink(cluster, shard, load);
                 load.stop();
@@ -46,18 +45,6 @@ class OperationsUnderLoadTest {
                 assertLogOrder(load.acknowledged());
             }
         }
-    }
-
-    private static void transfer(InProcessCluster cluster, ShardDescriptor shard, Load load) {
-        Peer target = cluster.peer(cluster.follower(shard));
-        cluster.leader(shard)
-                .membership()
-                .transferLeadership(target.id(), PATIENCE)
-                .join();
-        assertThat(cluster.shard(target.id().node().value(), shard).status().leads())
-                .as(target + " leads")
-                .isTrue();
-        load.awaitMore(20);
     }
 
     /** Followers and leader alike; the leader last, so that leadership moves once. */

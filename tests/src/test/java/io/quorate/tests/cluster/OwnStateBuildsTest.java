@@ -87,7 +87,7 @@ class OwnStateBuildsTest {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
         AppendOutcome outcome = eventually()
                 .until(
-                        () -> cluster.leader(shard)
+                        () -> Replicas.leader(cluster, shard)
                                 .append(record, WriteConcern.MAJORITY, TIMEOUT)
                                 .join(),
                         AppendOutcome.Committed.class::isInstance);

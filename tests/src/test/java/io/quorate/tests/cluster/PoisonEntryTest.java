@@ -55,8 +55,9 @@ class PoisonEntryTest {
     private static Lsn commit(InProcessCluster cluster, ShardDescriptor shard, String text) {
         AppendOutcome outcome = Awaitility.await("commit")
                 .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
                 .until(
-                        () -> cluster.leader(shard)
+                        () -> Replicas.leader(cluster, shard)
                                 .append(record(text), WriteConcern.MAJORITY, TIMEOUT)
                                 .join(),
                         ended -> !(ended instanceof Rejected));
@@ -100,7 +101,9 @@ class PoisonEntryTest {
             Awaitility.await("the log that the parked one could follow is purged")
                     .atMost(TIMEOUT)
                     .until(() -> {
-                        commit(cluster, shard, "x".repeat(8000));
+                        for (int i = 0; i < 16; i++) { // About one segment.
+                            commit(cluster, shard, "x".repeat(8000));
+                        }
                         cluster.leader(shard).checkpoint(TIMEOUT).join();
                         return Replicas.firstLoggedIndex(cluster, cluster.awaitLeader(shard), shard) > last + 1;
                     });

@@ -33,6 +33,11 @@ public final class Replicas {
 
     private Replicas() {}
 
+    /** Returns the leader's replica. Unlike {@link InProcessCluster#leader}, it does not pause if there is one, so it suits loops. */
+    static HostedShard leader(InProcessCluster cluster, ShardDescriptor shard) {
+        return cluster.shard(cluster.leaderNow(shard).orElseGet(() -> cluster.awaitLeader(shard)), shard);
+    }
+
     /** Waits until all running nodes have applied what the leader has. */
     public static Lsn awaitSameLsn(InProcessCluster cluster, ShardDescriptor shard) {
         return Awaitility.await("equal lsn and index everywhere")

@@ -23,8 +23,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -35,10 +35,9 @@ class ReplicasTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
     private static final Bytes LOST = Bytes.utf8("lost on n3");
 
-    @TempDir
-    Path directory;
+    /** Each test has a shard of its own on these three nodes. */
+    private static InProcessCluster cluster;
 
-    private InProcessCluster cluster;
     private ShardDescriptor shard;
     private final Map<Lsn, String> acknowledged = new TreeMap<>();
 
@@ -75,15 +74,14 @@ class ReplicasTest {
         return List.of(node.equals("n3") ? Forgetful::new : Ledger::new);
     }
 
-    @BeforeEach
-    void found() {
+    @BeforeAll
+    static void startNodes(@TempDir Path directory) {
         cluster = new InProcessCluster(directory, ReplicasTest::applications, UnaryOperator.identity());
-        shard = cluster.found(3, "s1", Ledger.NAME);
-        write("kept");
+        cluster.startAll(3);
     }
 
-    @AfterEach
-    void close() {
+    @AfterAll
+    static void stopNodes() {
         cluster.close();
     }
 
@@ -102,6 +100,8 @@ class ReplicasTest {
 
     @Test
     void aReplicaThatLostAnEntryIsFoundByItsDigestAndByWhatWasAcknowledged() {
+        shard = cluster.bootstrap(3, "lost", Ledger.NAME);
+        write("kept");
         Replicas.assertEqualState(cluster, shard);
         Replicas.assertExactlyOnce(replica("n3"), acknowledged);
         write(LOST.utf8());
@@ -116,6 +116,8 @@ class ReplicasTest {
 
     @Test
     void anEntryIsFoundThatIsThereTwiceOrUnderAnotherLsnThanWasAcknowledged() {
+        shard = cluster.bootstrap(3, "twice", Ledger.NAME);
+        write("kept");
         Lsn acknowledgedAt = acknowledged.keySet().iterator().next();
         Map<Lsn, String> another = Map.of(acknowledgedAt.next(), acknowledged.get(acknowledgedAt));
         assertThatThrownBy(() -> Replicas.assertExactlyOnce(replica("n1"), another))

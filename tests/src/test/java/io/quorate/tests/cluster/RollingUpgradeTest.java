@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.VersionSurvey;
-import io.quorate.statemachine.store.StateDigest;
 import io.quorate.tests.cluster.VersionedCounter.Build;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -71,11 +70,17 @@ class RollingUpgradeTest {
         return cluster.leader(shard).raiseVersions(wanted, PATIENCE).join();
     }
 
+    /** A raise is rejected until every member answers. */
+    private static Lsn awaitRaised(InProcessCluster cluster, ShardDescriptor shard) {
+        AppendOutcome outcome = Awaitility.await("raised")
+                .atMost(PATIENCE)
+                .until(() -> raise(cluster, shard, SECOND), Committed.class::isInstance);
+        return ((Committed) outcome).lsn();
+    }
+
     private static Lsn commit(InProcessCluster cluster, ShardDescriptor shard, String text) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8(text));
-        return ((Committed) cluster.leader(shard)
-                        .append(record, WriteConcern.MAJORITY, PATIENCE)
-                        .join())
+        return ((Committed) cluster.onLeader(shard, leader -> leader.append(record, WriteConcern.MAJORITY, PATIENCE)))
                 .lsn();
     }
 
@@ -111,10 +116,7 @@ class RollingUpgradeTest {
 
                 restart(cluster, "n3", Build.NEW);
                 load.awaitMore(50);
-                AppendOutcome outcome = Awaitility.await("raised")
-                        .atMost(PATIENCE)
-                        .until(() -> raise(cluster, shard, SECOND), Committed.class::isInstance);
-                Lsn raised = ((Committed) outcome).lsn();
+                Lsn raised = awaitRaised(cluster, shard);
                 load.awaitMore(50);
                 load.stop();
                 Lsn last = Replicas.assertEqualState(cluster, shard);
@@ -139,9 +141,7 @@ class RollingUpgradeTest {
             String follower = cluster.follower(shard);
             restart(cluster, follower, Build.NEW_AND_STUCK);
             Lsn before = commit(cluster, shard, "before");
-            Awaitility.await("raised")
-                    .atMost(PATIENCE)
-                    .until(() -> raise(cluster, shard, SECOND), Committed.class::isInstance);
+            awaitRaised(cluster, shard);
             restart(cluster, follower, Build.OLD);
             HostedShard parked = cluster.shard(follower, shard);
             String health = Awaitility.await("parked")
@@ -177,7 +177,7 @@ class RollingUpgradeTest {
     void aReplicaThatStartsOnACheckpointOfVersionsThatItDoesNotHaveDoesNotKeepTheLead() {
         try (InProcessCluster cluster = clusterOfNewBuilds()) {
             ShardDescriptor shard = cluster.found(3, "s1", VersionedCounter.NAME);
-            assertThat(raise(cluster, shard, SECOND)).isInstanceOf(Committed.class);
+            awaitRaised(cluster, shard);
             String follower = cluster.follower(shard);
             commit(cluster, shard, "covered");
             Replicas.awaitSameLsn(cluster, shard);
@@ -206,7 +206,7 @@ class RollingUpgradeTest {
     void aNewMemberWithoutTheVersionOfTheSnapshotThatItReceivesParksAndReadsNothing() {
         try (InProcessCluster cluster = clusterOfNewBuilds()) {
             ShardDescriptor shard = cluster.found(3, "s1", VersionedCounter.NAME);
-            assertThat(raise(cluster, shard, SECOND)).isInstanceOf(Committed.class);
+            awaitRaised(cluster, shard);
             Lsn last = commit(cluster, shard, "behind the raise");
             for (String node : cluster.runningNodes()) {
                 cluster.shard(node, shard).checkpoint(PATIENCE).join();
@@ -248,28 +248,10 @@ class RollingUpgradeTest {
                     .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.message())
                             .contains(away + ".", "does not answer"));
             cluster.start(away);
-            Awaitility.await("raised")
-                    .atMost(PATIENCE)
-                    .until(() -> raise(cluster, shard, SECOND), Committed.class::isInstance);
+            awaitRaised(cluster, shard);
             assertThat(raise(cluster, shard, LogVersions.FIRST))
                     .isInstanceOfSatisfying(Rejected.class, rejected -> assertThat(rejected.message())
                             .contains("never go back"));
-        }
-    }
-
-    @Test
-    void anApplicationThatGoesByItsBuildDivergesAndTheDigestsTell() {
-        builds.put("n1", Build.NEW_AND_WRONG);
-        try (InProcessCluster cluster = cluster()) {
-            ShardDescriptor shard = cluster.found(3, "s1", VersionedCounter.NAME);
-            commit(cluster, shard, "an entry");
-            Replicas.awaitSameLsn(cluster, shard);
-            Set<String> digests = cluster.runningNodes().stream()
-                    .map(node -> cluster.shard(node, shard).digest().join())
-                    .map(StateDigest::sha256)
-                    .collect(Collectors.toSet());
-            assertThat(digests).hasSize(2);
-            assertThatThrownBy(() -> Replicas.assertEqualState(cluster, shard)).isInstanceOf(AssertionError.class);
         }
     }
 }

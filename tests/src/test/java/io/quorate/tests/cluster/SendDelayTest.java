@@ -94,8 +94,9 @@ class SendDelayTest {
 
     private Committed append(WriteConcern concern) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
-        return (Committed)
-                cluster.leader(shard).append(record, concern, PATIENCE).join();
+        return (Committed) Replicas.leader(cluster, shard)
+                .append(record, concern, PATIENCE)
+                .join();
     }
 
     /** The one that was sent less comes first. */

@@ -2,6 +2,7 @@ package io.quorate.tests.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
@@ -60,7 +61,7 @@ class SharedGroupResourcesTest {
         List<CompletableFuture<AppendOutcome>> outcomes = new ArrayList<>();
         for (int i = 0; i < SHARDS; i++) {
             Bytes put = KvCommand.put(key(round), value(i, round)).encode();
-            outcomes.add(cluster.leader(shards.get(i))
+            outcomes.add(Replicas.leader(cluster, shards.get(i))
                     .append(LogRecord.sessionless(EntryKind.USER, put), WriteConcern.MAJORITY, PATIENCE));
         }
         outcomes.forEach(outcome -> assertThat(outcome.join()).isInstanceOf(AppendOutcome.Committed.class));
@@ -68,7 +69,10 @@ class SharedGroupResourcesTest {
 
     private static void assertStored(InProcessCluster cluster, ShardDescriptor shard, int number, int round) {
         Bytes get = KvQuery.get(key(round)).encode();
-        Bytes answer = cluster.onLeader(shard, leader -> leader.query(get, ReadConsistency.LINEARIZABLE, PATIENCE))
+        Bytes answer = LeaderEpoch.repeatAndGet(() -> {
+                    HostedShard leader = Replicas.leader(cluster, shard);
+                    return new LeaderEpoch(leader).join(leader.query(get, ReadConsistency.LINEARIZABLE, PATIENCE));
+                })
                 .value();
         assertThat(((KvResult.Found) KvResult.decode(answer))
                         .entry()

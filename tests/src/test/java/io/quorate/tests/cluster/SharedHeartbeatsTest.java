@@ -78,7 +78,7 @@ class SharedHeartbeatsTest {
     private static void appendToAll(InProcessCluster cluster, List<ShardDescriptor> shards) {
         for (ShardDescriptor shard : shards) {
             LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
-            assertThat(cluster.leader(shard)
+            assertThat(Replicas.leader(cluster, shard)
                             .append(record, WriteConcern.ALL, PATIENCE)
                             .join())
                     .isInstanceOf(Committed.class);
@@ -106,16 +106,13 @@ class SharedHeartbeatsTest {
         Heartbeats heartbeats = new Heartbeats(false);
         try (InProcessCluster cluster = cluster()) {
             List<ShardDescriptor> shards = start(cluster, heartbeats);
-            Awaitility.await("next to none for each shard")
-                    .atMost(PATIENCE)
-                    .until(() -> heartbeats.ownInAWhile() <= SHARDS / 2);
-            assertThat(heartbeats.shared).hasPositiveValue();
-            Awaitility.await("no unary heartbeat, because the control streams carry them")
+            Awaitility.await("next to none for each shard, and no unary one, because the control streams carry them")
                     .atMost(PATIENCE)
                     .until(() -> {
                         int unary = heartbeats.shared.get();
                         return heartbeats.ownInAWhile() <= SHARDS / 2 && heartbeats.shared.get() == unary;
                     });
+            assertThat(heartbeats.shared).hasPositiveValue();
             appendToAll(cluster, shards);
         }
     }

@@ -115,7 +115,7 @@ class SlotTest {
             assertThat(change(cluster, shard, early)).isInstanceOf(Rejected.class);
             raiseVersions(cluster, shard);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
-                    Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {
+                    Load load = Load.paced(client.shard(shard.shard()), 4, 4000)) {
                 load.awaitMore(50);
                 Lsn begin = create(cluster, shard, "reader", 0);
                 load.awaitMore(200);

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -28,19 +27,13 @@ class SnapshotInstallTest {
     @TempDir
     Path directory;
 
-    /** Small segments and frequent checkpoints, so that the log behind them really goes. */
-    private static HostConfig forgetful(HostConfig config) {
-        return config.withRaft(SmallSegments.keeping(10, 1L << 20)).withCheckpoints(Duration.ofMillis(300), 1 << 20);
-    }
-
     @Test
     void farBehindAndNewPeersInstallASnapshotWhileTrafficGoesOn() {
-        try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(Ledger::new), SnapshotInstallTest::forgetful)) {
+        try (InProcessCluster cluster = new InProcessCluster(directory, List.of(Ledger::new), SlotTest::forgetful)) {
             ShardDescriptor shard = cluster.found(3, "s1", Ledger.NAME);
             String behind = cluster.follower(shard);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
-                    Load load = Load.start(client.shard(shard.shard()), 4, 2000)) {
+                    Load load = Load.paced(client.shard(shard.shard()), 4, 4000)) {
                 load.awaitMore(50);
                 cluster.stop(behind);
                 // at most this far can the stopped peer's log reach
@@ -84,7 +77,7 @@ class SnapshotInstallTest {
     @Test
     void theLogOfAQuietShardGoesBehindACheckpoint() {
         try (InProcessCluster cluster =
-                new InProcessCluster(directory, List.of(Ledger::new), config -> forgetful(config)
+                new InProcessCluster(directory, List.of(Ledger::new), config -> SlotTest.forgetful(config)
                         .withCheckpoints(Duration.ofDays(1), 1L << 40))) {
             ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
             HostedShard alone = cluster.leader(shard);

@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -60,8 +61,9 @@ abstract class StandbyPair {
     @AfterEach
     void stop() {
         shipping.forEach(Shipping::close);
-        first.close();
+        CompletableFuture<Void> closed = CompletableFuture.runAsync(first::close, work -> new Thread(work).start());
         second.close();
+        closed.join();
     }
 
     void change(SlotCommand command) {

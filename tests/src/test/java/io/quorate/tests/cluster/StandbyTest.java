@@ -259,7 +259,7 @@ class StandbyTest {
                                 && ships.progress(shard, SLOT).orElseThrow().lagEntries() == 0);
             }
             for (int i = 0; i < 20; i++) {
-                append(first.leader(shard), "cut off"); // nobody ships any more
+                append(Replicas.leader(first, shard), "cut off"); // nobody ships any more
             }
             second.leader(copy).shipping().promote(false, PATIENCE).join();
             first.leader(shard).shipping().demote(Optional.empty(), PATIENCE).join();

@@ -93,7 +93,7 @@ class TransferTest {
         try (Partition partition = new Partition()) {
             ShardDescriptor shard = cluster.bootstrap(3, "unreachable", Ledger.NAME);
             try (QuorateClient client = cluster.client(UnaryOperator.identity());
-                    Load load = Load.start(client.shard(shard.shard()), 8, 0)) {
+                    Load load = Load.paced(client.shard(shard.shard()), 8, 0)) {
                 load.awaitMore(20);
                 HostedShard leader = cluster.leader(shard);
                 Peer heir = cluster.peer(cluster.follower(shard));

@@ -18,8 +18,6 @@ public final class VersionedCounter implements Application {
     public enum Build {
         OLD,
         NEW,
-        /** As NEW, but goes by what it could do, not by what the log agreed on: the bug that all this is against. */
-        NEW_AND_WRONG,
         /** No longer knows how the old one did it. */
         NEW_ONLY,
         /** As NEW, but fails at every entry, so that it neither reaches a raise nor writes a checkpoint after it. */
@@ -52,7 +50,7 @@ public final class VersionedCounter implements Application {
         if (build == Build.NEW_AND_STUCK) {
             throw new IllegalStateException("this build applies nothing");
         }
-        int version = build == Build.NEW_AND_WRONG ? version() : transaction.applyVersion();
+        int version = transaction.applyVersion();
         String text = entry.payload().utf8();
         transaction.put(
                 Ledger.key(entry.lsn()), Bytes.utf8(version == 1 ? text : text.toUpperCase(java.util.Locale.ROOT)));

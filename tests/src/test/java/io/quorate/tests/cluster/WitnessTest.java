@@ -105,7 +105,7 @@ class WitnessTest {
                 .pollDelay(Duration.ZERO)
                 .pollInSameThread()
                 .until(
-                        () -> replica(cluster.leaderNow(shard).orElseGet(() -> cluster.awaitLeader(shard)))
+                        () -> Replicas.leader(cluster, shard)
                                 .append(
                                         StandbyPair.record(System.nanoTime() + payload),
                                         WriteConcern.MAJORITY,

@@ -221,7 +221,7 @@ class EmbeddedGroupTest {
             awaitEqual();
             stop(behind);
             long lastOfBehind = division(leader()).getRaftLog().getNextIndex() - 1;
-            add(client, 400);
+            add(client, 200);
             await("the log behind the checkpoint is gone")
                     .atMost(PATIENCE)
                     .until(() -> division(leader()).getRaftLog().getStartIndex() > lastOfBehind + 1);

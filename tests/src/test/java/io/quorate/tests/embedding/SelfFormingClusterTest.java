@@ -125,8 +125,9 @@ class SelfFormingClusterTest {
         start(2, builder(2).initialShard("extra", "log"));
         startStopped();
         awaitReason(0, "lists differ");
-        await().untilAsserted(() ->
-                assertThat(nodes.get(0).problem().orElse("")).contains(addresses.get(2), "extra (log on raft)"));
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(nodes.get(0).problem().orElse(""))
+                        .contains(addresses.get(2), "extra (log on raft)"));
         assertThat(nodes.get(0)
                         .client()
                         .shard(KEPT)

@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,6 +38,8 @@ class ThreeReleasesTest {
     private static final List<ShardId> SHARDS = List.of(new ShardId("raft"), new ShardId("paxos"));
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final int WRITERS_PER_SHARD = 2;
+    /** Leaves the processors to the restarts and comparisons. */
+    private static final Duration WRITER_PAUSE = Duration.ofMillis(15);
 
     @RegisterExtension
     final QuorateCluster cluster = QuorateCluster.of(node -> node.application(() -> Scores.release(1))
@@ -62,16 +65,22 @@ class ThreeReleasesTest {
         }
 
         private void write() {
-            while (writing) {
-                assertThat(append(shard, "add " + player).value().utf8())
-                        .isEqualTo(Long.toString(acknowledged.get() + 1));
-                acknowledged.incrementAndGet();
-            }
+            await().forever()
+                    .pollInSameThread()
+                    .dontCatchUncaughtExceptions()
+                    .pollInterval(WRITER_PAUSE)
+                    .until(() -> {
+                        assertThat(append(shard, "add " + player).value().utf8())
+                                .isEqualTo(Long.toString(acknowledged.get() + 1));
+                        acknowledged.incrementAndGet();
+                        return !writing;
+                    });
         }
 
-        void awaitProgress() {
-            long before = acknowledged.get();
-            await().atMost(TIMEOUT).until(() -> ended.isDone() || acknowledged.get() > before + 10);
+        void awaitProgress(long before) {
+            await().atMost(TIMEOUT)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> ended.isDone() || acknowledged.get() > before + 10);
             assertThat(ended).isNotDone();
         }
     }
@@ -151,7 +160,9 @@ class ThreeReleasesTest {
                 assertThat(replica.versions().orElseThrow().applyVersion()).isEqualTo(versionInForce);
             }));
         });
-        writers.forEach(Writer::awaitProgress);
+        writers.stream()
+                .collect(Collectors.toMap(writer -> writer, writer -> writer.acknowledged.get()))
+                .forEach(Writer::awaitProgress);
         SHARDS.forEach(this::verify);
     }
 

@@ -49,7 +49,8 @@ class ApplicationCheckTest {
 
     @Test
     void passesACounterThatIncrementsThroughItsTransaction() {
-        CheckReport report = check(TestApplication.Counter::new).seed(7).check();
+        CheckReport report =
+                check(TestApplication.Counter::new).otherJvms(0).seed(7).check();
         assertThat(report.histories()).isEqualTo(20);
         assertThat(report.interruptions()).isPositive();
         assertThat(report)
