@@ -80,19 +80,8 @@ class ArbiterCommandsTest {
                     .doesNotContain("least 0");
         }
 
-        long lostNanos = System.nanoTime();
         east.stopAll();
-        long stoppedNanos = System.nanoTime();
-        for (String shard : shards) {
-            awaitRole(west, shard, false);
-            System.out.printf(
-                    "%s: promoted %d ms after the timeout, counted from the start of a shutdown of %d ms%n",
-                    shard,
-                    Duration.ofNanos(System.nanoTime() - lostNanos)
-                            .minus(TIMEOUT)
-                            .toMillis(),
-                    Duration.ofNanos(stoppedNanos - lostNanos).toMillis());
-        }
+        shards.forEach(shard -> awaitRole(west, shard, false));
         for (String shard : shards) {
             at(west, "kv put " + shard + " new 1");
             assertThat(at(west, "kv scan " + shard)).contains("early", "new").doesNotContain("late");
@@ -204,10 +193,7 @@ class ArbiterCommandsTest {
     }
 
     private LocalCluster site(String name, int count, String settings) throws IOException {
-        LocalCluster nodes = LocalCluster.daemons(directory.resolve(name), settings);
-        nodes.startAll(count);
-        CommandRun.run("init --server " + nodes.servers(count));
-        return nodes;
+        return LocalCluster.daemons(directory.resolve(name), settings).init(count);
     }
 
     private void protect(String shard, String engine) {

@@ -41,8 +41,8 @@ class ClusterCommandsTest {
         return cluster.json(expected, args);
     }
 
-    private static void assertFails(ExitCode expected, String message, String... args) throws IOException {
-        cluster.assertFails(expected, message, args);
+    private static void assertFails(ExitCode expected, String message, String line) throws IOException {
+        cluster.assertFails(expected, message, line.split(" "));
     }
 
     @Test
@@ -53,6 +53,7 @@ class ClusterCommandsTest {
 
     @Test
     void statusShowsEveryNodeAndItsReplicas() throws IOException {
+        cluster.awaitHealthy();
         JsonNode status = json(ExitCode.OK, "status");
         assertThat(status.path("healthy").asBoolean()).isTrue();
         assertThat(status.path("nodes")).hasSize(3);
@@ -61,42 +62,19 @@ class ClusterCommandsTest {
 
     @Test
     void whatCannotBeHadIsRefusedBeforeAnythingChanges() throws IOException {
-        assertFails(
-                ExitCode.REFUSED,
-                "has 3 voters, 7 cannot be asked for",
-                "kv",
-                "put",
-                "orders",
-                "wide",
-                "v",
-                "--concern",
-                "quorum=7");
-        assertFails(ExitCode.NOT_FOUND, "no key 'wide'", "kv", "get", "orders", "wide");
-        assertFails(
-                ExitCode.REFUSED,
-                "9 replicas are wanted, and the cluster has",
-                "shards",
-                "create",
-                "wide",
-                "--replicas",
-                "9");
-        assertFails(ExitCode.NOT_FOUND, "the cluster has no node n77", "peers", "remove", "orders", "n77");
+        assertFails(ExitCode.REFUSED, "has 3 voters, 7 cannot be asked for", "kv put orders wide v --concern quorum=7");
+        assertFails(ExitCode.NOT_FOUND, "no key 'wide'", "kv get orders wide");
+        assertFails(ExitCode.REFUSED, "9 replicas are wanted, and the cluster has", "shards create wide --replicas 9");
+        assertFails(ExitCode.NOT_FOUND, "the cluster has no node n77", "peers remove orders n77");
     }
 
     @Test
     void theEngineIsShownAndOneThatCannotBeHadIsRefused() throws IOException {
-        assertFails(ExitCode.REFUSED, "consensus engine 'zab'", "shards", "create", "odd", "--consensus", "zab");
-        assertFails(ExitCode.REFUSED, "consensus engine 'zab'", "standby", "create", "odd", "--consensus", "zab");
-        assertFails(ExitCode.USAGE, "'raft' takes no options", "shards", "create", "odd", "--coding", "2");
-        assertFails(ExitCode.USAGE, "consensus engine 'a/b'", "shards", "create", "odd", "--consensus", "a/b");
-        assertFails(
-                ExitCode.REFUSED,
-                "exists with consensus engine raft",
-                "shards",
-                "create",
-                "orders",
-                "--consensus",
-                "zab");
+        assertFails(ExitCode.REFUSED, "consensus engine 'zab'", "shards create odd --consensus zab");
+        assertFails(ExitCode.REFUSED, "consensus engine 'zab'", "standby create odd --consensus zab");
+        assertFails(ExitCode.USAGE, "'raft' takes no options", "shards create odd --coding 2");
+        assertFails(ExitCode.USAGE, "consensus engine 'a/b'", "shards create odd --consensus a/b");
+        assertFails(ExitCode.REFUSED, "exists with consensus engine raft", "shards create orders --consensus zab");
         assertThat(run("shards", "list").out())
                 .containsPattern("orders .* raft +on ")
                 .doesNotContain("odd");
@@ -119,60 +97,33 @@ class ClusterCommandsTest {
         assertThat(run("shards", "upgrade", "orders", "--apply-version", "2", "--dry-run")
                         .out())
                 .contains("cannot go from apply version 1 to 2", "n1.", "n2.", "n3.");
+        assertFails(ExitCode.REFUSED, "supports apply versions 1, not 2", "shards upgrade orders --apply-version 2");
         assertFails(
-                ExitCode.REFUSED,
-                "supports apply versions 1, not 2",
-                "shards",
-                "upgrade",
-                "orders",
-                "--apply-version",
-                "2");
-        assertFails(
-                ExitCode.USAGE,
-                "'--apply-version': '0' is not a number",
-                "shards",
-                "upgrade",
-                "orders",
-                "--apply-version",
-                "0");
+                ExitCode.USAGE, "'--apply-version': '0' is not a number", "shards upgrade orders --apply-version 0");
     }
 
     @Test
     void nothingIsSkippedWithoutConfirmationNorWhereNobodyIsParked() throws IOException {
-        assertFails(ExitCode.USAGE, "repeat with --yes", "shards", "skip", "orders", "--lsn", "1000000");
+        assertFails(ExitCode.USAGE, "repeat with --yes", "shards skip orders --lsn 1000000");
         assertFails(
-                ExitCode.REFUSED,
-                "no replica is parked at entry 1000000",
-                "shards",
-                "skip",
-                "orders",
-                "--lsn",
-                "1000000",
-                "--yes");
-        assertFails(ExitCode.REFUSED, "none of its own entries", "shards", "skip", "meta", "--lsn", "5", "--yes");
-        assertFails(ExitCode.NOT_FOUND, "no shard 'never'", "shards", "skip", "never", "--lsn", "5", "--yes");
+                ExitCode.REFUSED, "no replica is parked at entry 1000000", "shards skip orders --lsn 1000000 --yes");
+        assertFails(ExitCode.REFUSED, "none of its own entries", "shards skip meta --lsn 5 --yes");
+        assertFails(ExitCode.NOT_FOUND, "no shard 'never'", "shards skip never --lsn 5 --yes");
         run("kv", "put", "orders", "after", "all");
         String lsn = Long.toString(json(ExitCode.OK, "kv", "put", "orders", "skipped", "v9")
                 .path("lsn")
                 .asLong());
         assertFails(
-                ExitCode.REFUSED,
-                "no replica is parked at entry " + lsn,
-                "shards",
-                "skip",
-                "orders",
-                "--lsn",
-                lsn,
-                "--yes");
+                ExitCode.REFUSED, "no replica is parked at entry " + lsn, "shards skip orders --lsn " + lsn + " --yes");
     }
 
     @Test
     void aWitnessVotesAndIsNeitherLeaderNorTheLastMember(@TempDir Path files) throws IOException {
         String node = cluster.address(3);
-        assertFails(ExitCode.USAGE, "not voter, observer or witness", "peers", "add", "orders", node, "--role", "king");
-        assertFails(ExitCode.FAILED, "is no witness of", "peers", "add", "orders", node, "--role", "witness");
+        assertFails(ExitCode.USAGE, "not voter, observer or witness", "peers add orders " + node + " --role king");
+        assertFails(ExitCode.FAILED, "is no witness of", "peers add orders " + node + " --role witness");
         json(ExitCode.OK, "standby", "create", "early", "--nodes", "n1");
-        assertFails(ExitCode.FAILED, "a witness needs 6", "peers", "add", "early", node, "--role", "witness");
+        assertFails(ExitCode.FAILED, "a witness needs 6", "peers add early " + node + " --role witness");
         assertThat(run("status").out()).doesNotContainPattern("early +joining");
         json(ExitCode.OK, "shards", "remove", "early", "--yes");
         json(ExitCode.OK, "shards", "create", "pair", "--nodes", "n1,n2");
@@ -186,12 +137,12 @@ class ClusterCommandsTest {
                 .containsExactlyInAnyOrder("VOTER", "VOTER", "WITNESS");
         assertThat(run("status").out()).containsPattern("pair +witness");
         assertThat(run("topology", "show").out()).contains("witnesses: [n3]");
-        assertFails(ExitCode.REFUSED, "is a witness of", "peers", "promote", "pair", "n3");
-        assertFails(ExitCode.REFUSED, "that holds data", "leader", "transfer", "pair", "n3");
+        assertFails(ExitCode.REFUSED, "is a witness of", "peers promote pair n3");
+        assertFails(ExitCode.REFUSED, "that holds data", "leader transfer pair n3");
 
         json(ExitCode.OK, "peers", "remove", "pair", "n1");
         json(ExitCode.OK, "kv", "put", "pair", "key", "with the witness");
-        assertFails(ExitCode.REFUSED, "its witness only", "peers", "remove", "pair", "n2");
+        assertFails(ExitCode.REFUSED, "its witness only", "peers remove pair n2");
         json(ExitCode.OK, "peers", "remove", "pair", "n3");
         json(ExitCode.OK, "peers", "add", "pair", node);
         json(ExitCode.OK, "peers", "remove", "pair", "n2");
@@ -208,7 +159,7 @@ class ClusterCommandsTest {
                 .as("again")
                 .isZero();
         assertThat(run("shards", "list").out()).contains("brief", "n1", "n2");
-        assertFails(ExitCode.USAGE, "repeat with --yes", "shards", "remove", "brief");
+        assertFails(ExitCode.USAGE, "repeat with --yes", "shards remove brief");
         assertThat(run("shards", "remove", "meta", "--yes").err())
                 .contains("cannot be removed")
                 .doesNotContain("lost");
@@ -220,7 +171,7 @@ class ClusterCommandsTest {
         assertThat(run("shards", "remove", "brief", "--yes").status())
                 .as("again")
                 .isZero();
-        assertFails(ExitCode.NOT_FOUND, "no shard 'never'", "shards", "remove", "never");
+        assertFails(ExitCode.NOT_FOUND, "no shard 'never'", "shards remove never");
     }
 
     @Test
@@ -239,9 +190,10 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void theLastVoterIsNotRemoved() throws IOException {
+    void theLastVoterIsNotRemoved() {
         assertThat(run("shards", "create", "single", "--nodes", "n2").status()).isZero();
-        assertFails(ExitCode.REFUSED, "QUORUM_WOULD_BE_LOST", "peers", "remove", "single", "n2");
+        assertThat(cluster.expect(ExitCode.REFUSED, "peers remove single n2").err())
+                .contains("QUORUM_WOULD_BE_LOST");
     }
 
     @Test
@@ -255,7 +207,7 @@ class ClusterCommandsTest {
                     .isEqualTo(node);
             assertThat(run("leader", "show", "led").out()).startsWith(node + ".");
         }
-        assertFails(ExitCode.NOT_FOUND, "n9 is no member", "leader", "transfer", "led", "n9");
+        assertFails(ExitCode.NOT_FOUND, "n9 is no member", "leader transfer led n9");
     }
 
     @Test
@@ -284,10 +236,10 @@ class ClusterCommandsTest {
 
     @Test
     void namesThatCannotBeAreUsageErrors() throws IOException {
-        assertFails(ExitCode.USAGE, "shard 'No Shard' must be", "kv", "get", "No Shard", "k");
-        assertFails(ExitCode.USAGE, "node 'N1' must be", "peers", "remove", "orders", "N1");
-        assertFails(ExitCode.USAGE, "address 'here'", "peers", "add", "orders", "here");
-        assertFails(ExitCode.USAGE, "'--limit': '0' is not a number", "kv", "scan", "orders", "--limit", "0");
+        cluster.assertFails(ExitCode.USAGE, "shard 'No Shard' must be", "kv", "get", "No Shard", "k");
+        assertFails(ExitCode.USAGE, "node 'N1' must be", "peers remove orders N1");
+        assertFails(ExitCode.USAGE, "address 'here'", "peers add orders here");
+        assertFails(ExitCode.USAGE, "'--limit': '0' is not a number", "kv scan orders --limit 0");
     }
 
     @Test
@@ -300,7 +252,7 @@ class ClusterCommandsTest {
                 "shards upgrade nothing --dry-run",
                 "peers list nothing",
                 "leader show nothing")) {
-            assertFails(ExitCode.NOT_FOUND, "no shard 'nothing' in the cluster; there are: ", command.split(" "));
+            assertFails(ExitCode.NOT_FOUND, "no shard 'nothing' in the cluster; there are: ", command);
         }
     }
 }

@@ -34,20 +34,14 @@ import org.junit.jupiter.api.io.TempDir;
 class ComputedHealthTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final List<String> addresses = LocalCluster.freeAddresses(4);
-
     @TempDir
     private Path directory;
 
     private LocalCluster nodes;
 
     @BeforeEach
-    void startThreeNodes() throws IOException {
-        nodes = LocalCluster.daemons(directory, "drain: 1ms").askingFirstNode();
-        for (int node = 1; node <= 3; node++) {
-            start(node);
-        }
-        nodes.run("init --voters 3 --server " + String.join(",", addresses.subList(0, 3)));
+    void prepareNodes() {
+        nodes = LocalCluster.daemons(directory, "drain: 1ms");
     }
 
     @AfterEach
@@ -55,14 +49,15 @@ class ComputedHealthTest {
         nodes.close();
     }
 
-    private void start(int node) throws IOException {
-        nodes.startAt("n" + node, addresses.get(node - 1));
+    /** Afterwards commands ask only n1. */
+    private void init(int count) throws IOException {
+        nodes.init(count).askingFirstNode();
     }
 
     private void wipe(int node) throws IOException {
         nodes.stop("n" + node);
         DurableFiles.deleteTree(directory.resolve("n" + node));
-        start(node);
+        nodes.start(node);
     }
 
     private List<JsonNode> findings(String code) throws IOException {
@@ -94,9 +89,9 @@ class ComputedHealthTest {
             }
         };
         try (ClusterAdmin admin =
-                new ClusterAdmin(addresses.subList(0, 1), Optional.empty(), LocalCluster.TIMEOUT, killer)) {
+                new ClusterAdmin(List.of(nodes.address(1)), Optional.empty(), LocalCluster.TIMEOUT, killer)) {
             assertThatThrownBy(() ->
-                            NodeEvacuation.of(admin, new NodeId("n" + old)).replaceWith(addresses.get(newcomer - 1)))
+                            NodeEvacuation.of(admin, new NodeId("n" + old)).replaceWith(nodes.address(newcomer)))
                     .hasMessage("killed");
         }
     }
@@ -110,6 +105,7 @@ class ComputedHealthTest {
 
     @Test
     void anInterruptedRefillIsRememberedThroughOtherChangesUntilARepairOrARemoval() throws IOException {
+        init(3);
         nodes.run("shards create r");
         nodes.run("kv put r k v");
         wipe(3);
@@ -117,8 +113,8 @@ class ComputedHealthTest {
         assertThat(findings("voters_missing")).hasSize(1);
 
         // This records the members, so the metadata no longer lists the voter that left.
-        start(4);
-        nodes.run("peers add r " + addresses.get(3) + " --observer");
+        nodes.start(4);
+        nodes.run("peers add r " + nodes.address(4) + " --observer");
         nodes.run("peers remove r n4");
         follow(awaitFinding("voters_missing"));
         assertThat(voters("r")).isEqualTo(3);
@@ -133,9 +129,10 @@ class ComputedHealthTest {
 
     @Test
     void failoverFinishesAnInterruptedReplacement() throws IOException {
+        init(3);
         nodes.run("shards create p --consensus paxos");
         nodes.run("kv put p k v");
-        start(4);
+        nodes.start(4);
         nodes.stop("n3");
         interruptRefill("p", 3, 4);
         awaitFinding("voters_missing");
@@ -144,16 +141,19 @@ class ComputedHealthTest {
 
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.run("failover history").contains("shard p: add n4"));
-        assertThat(voters("p")).isEqualTo(3);
-        assertThat(findings("voters_missing")).isEmpty();
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+            assertThat(voters("p")).isEqualTo(3);
+            assertThat(findings("voters_missing")).isEmpty();
+        });
     }
 
     @Test
     void aGossipReplicaThatLeavesWithoutAHandoverIsAPossibleLoss() throws IOException {
+        init(3);
         nodes.run("shards create g --consensus gossip");
         nodes.run("kv put g k v --concern all");
         nodes.run("peers remove g n3");
-        nodes.run("peers add g " + addresses.get(2));
+        nodes.run("peers add g " + nodes.address(3));
         assertThat(nodes.run("losses list")).as("after a handover").isEqualTo("no possible loss is recorded");
 
         nodes.run("failover enable");
@@ -161,7 +161,8 @@ class ComputedHealthTest {
         JsonNode finding = awaitFinding("possible_loss");
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.run("failover history").contains("node n3: refill n3"));
-        nodes.restartAt(addresses.subList(0, 3), "");
+        nodes.stopAll();
+        nodes.startAll(3);
         assertThat(awaitFinding("possible_loss")).isEqualTo(finding);
         assertThat(nodes.attempt("losses acknowledge g-0 --yes").status()).isEqualTo(ExitCode.NOT_FOUND.status());
         follow(finding);
@@ -169,7 +170,8 @@ class ComputedHealthTest {
     }
 
     @Test
-    void aRepairFinishesARemovalThatEndedAfterTheHandover() {
+    void aRepairFinishesARemovalThatEndedAfterTheHandover() throws IOException {
+        init(3);
         nodes.run("shards create g --consensus gossip");
         nodes.run("kv put g k v --concern all");
         MultiMasterGroup leaving =
@@ -184,6 +186,7 @@ class ComputedHealthTest {
 
     @Test
     void checkpointsThatKeepFailingAreAFinding() throws IOException {
+        init(1);
         nodes.run("shards create s --nodes n1");
         nodes.run("kv put s k v");
         nodes.run("snapshot take s");
@@ -209,24 +212,26 @@ class ComputedHealthTest {
 
     @Test
     void aRemovedGossipReplicaThatReturnsWithItsWritesEndsItsLoss() throws IOException {
+        init(3);
         nodes.run("shards create g --consensus gossip");
         nodes.run("kv put g k v --concern all");
         nodes.stop("n3");
         nodes.run("peers remove g n3");
         assertThat(findings("possible_loss")).hasSize(1);
 
-        start(3);
+        nodes.start(3);
 
         nodes.eventually("status");
     }
 
     @Test
     void chunksAreRepairedWhileTheyCanBeAndReportedWhenTheyCannot() throws IOException {
+        init(3);
         nodes.run("shards create s");
         Path file = Files.write(directory.resolve("file"), new byte[100_000]);
         String put = "raid put s f " + file + " --redundancy raid5:2+1";
         nodes.run(put);
-        nodes.run("status");
+        nodes.awaitHealthy();
 
         rot(1);
         assertThat(nodes.run("repair --scrub --dry-run")).contains("chunks of s: would be repaired");
@@ -249,7 +254,7 @@ class ComputedHealthTest {
         Files.delete(chunk(3));
         awaitFinding("stripes_degraded");
         Files.delete(chunk(2));
-        start(3);
+        nodes.start(3);
         follow(awaitFinding("stripes_lost"));
         nodes.eventually("status");
     }

@@ -13,6 +13,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -45,8 +47,8 @@ class DataCommandsTest {
         return cluster.json(expected, args);
     }
 
-    private static void assertFails(ExitCode expected, String message, String... args) throws IOException {
-        cluster.assertFails(expected, message, args);
+    private static void assertFails(ExitCode expected, String message, String line) throws IOException {
+        cluster.assertFails(expected, message, line.split(" "));
     }
 
     @Test
@@ -61,26 +63,8 @@ class DataCommandsTest {
         assertThat(run("kv", "cas", "orders", "k1", "--expect", "v1", "--set", "v2")
                         .status())
                 .isZero();
-        assertFails(
-                ExitCode.REFUSED,
-                "the value of 'k1' is 'v2'",
-                "kv",
-                "cas",
-                "orders",
-                "k1",
-                "--expect",
-                "v1",
-                "--set",
-                "v3");
-        assertFails(
-                ExitCode.REFUSED,
-                "the value of 'k1' is 'v2'",
-                "kv",
-                "cas",
-                "orders",
-                "k1",
-                "--expect-absent",
-                "--remove");
+        assertFails(ExitCode.REFUSED, "the value of 'k1' is 'v2'", "kv cas orders k1 --expect v1 --set v3");
+        assertFails(ExitCode.REFUSED, "the value of 'k1' is 'v2'", "kv cas orders k1 --expect-absent --remove");
         run("kv", "put", "orders", "k2", "zwei");
         JsonNode page = json(ExitCode.OK, "kv", "scan", "orders", "--prefix", "k");
         assertThat(page.path("entries").findValuesAsText("value")).containsExactly("v2", "zwei");
@@ -90,24 +74,34 @@ class DataCommandsTest {
                 .isTrue();
 
         assertThat(run("kv", "delete", "orders", "k1").status()).isZero();
-        assertFails(ExitCode.NOT_FOUND, "no key 'k1'", "kv", "get", "orders", "k1");
+        assertFails(ExitCode.NOT_FOUND, "no key 'k1'", "kv get orders k1");
     }
 
     @Test
     void aConcernThatIsNotMetIsSaidAndHasItsOwnCode() throws IOException {
         cluster.stop(3);
         try {
-            for (String write : List.of(
-                    "kv put orders waits v1", "kv cas orders waits --expect v1 --set v2", "kv delete orders waits")) {
-                CommandRun run = CommandRun.of(
-                        (write + " --concern all --timeout 6s --json --server " + cluster.servers(3)).split(" "));
-                assertThat(run.status()).as("%s: %s", write, run).isEqualTo(ExitCode.PARTLY.status());
+            cluster.eventually("kv put orders waits-cas v1");
+            cluster.eventually("kv put orders waits-delete v1");
+            // Each write waits out its timeout, so they run side by side.
+            List<CompletableFuture<CommandRun>> writes = Stream.of(
+                            "kv put orders waits v1",
+                            "kv cas orders waits-cas --expect v1 --set v2",
+                            "kv delete orders waits-delete")
+                    .map(write -> CompletableFuture.supplyAsync(
+                            () -> cluster.attempt(write + " --concern all --timeout 6s --json"),
+                            task -> new Thread(task).start()))
+                    .toList();
+            for (CompletableFuture<CommandRun> write : writes) {
+                CommandRun run = write.join();
+                assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.PARTLY.status());
                 assertThat(LocalCluster.ONE_OBJECT.readTree(run.out()).path("missing"))
                         .singleElement()
                         .satisfies(voter -> assertThat(voter.asText()).startsWith("n3."));
             }
         } finally {
             cluster.start(3);
+            cluster.awaitHealthy();
         }
     }
 
@@ -128,9 +122,9 @@ class DataCommandsTest {
                         .isEqualTo("v" + System.lineSeparator());
             }
         }
-        assertFails(ExitCode.USAGE, "'fresh' is none of", "kv", "get", "orders", "chosen", "--consistency", "fresh");
-        assertFails(ExitCode.USAGE, "'me' is none of", "kv", "scan", "orders", "--read-from", "me");
-        assertFails(ExitCode.USAGE, "'quorum=0'", "kv", "delete", "orders", "chosen", "--concern", "quorum=0");
+        assertFails(ExitCode.USAGE, "'fresh' is none of", "kv get orders chosen --consistency fresh");
+        assertFails(ExitCode.USAGE, "'me' is none of", "kv scan orders --read-from me");
+        assertFails(ExitCode.USAGE, "'quorum=0'", "kv delete orders chosen --concern quorum=0");
     }
 
     @Test
@@ -222,21 +216,8 @@ class DataCommandsTest {
         assertFails(
                 ExitCode.USAGE,
                 "byte 5: the input ends after 1 of a frame's 9 bytes; 1 entry was appended, at lsn ",
-                "log",
-                "append",
-                "events",
-                "--framed",
-                "--input",
-                cut.toString());
-        assertFails(
-                ExitCode.USAGE,
-                "--input: there is no file",
-                "log",
-                "append",
-                "events",
-                "--input",
-                directory + "/nowhere");
-        assertFails(
-                ExitCode.USAGE, "'--from': '0' is not a number of 1 or more", "log", "tail", "events", "--from", "0");
+                "log append events --framed --input " + cut);
+        assertFails(ExitCode.USAGE, "--input: there is no file", "log append events --input " + directory + "/nowhere");
+        assertFails(ExitCode.USAGE, "'--from': '0' is not a number of 1 or more", "log tail events --from 0");
     }
 }

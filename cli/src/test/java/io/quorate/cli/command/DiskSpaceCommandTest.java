@@ -40,16 +40,6 @@ class DiskSpaceCommandTest {
 
     private LocalCluster nodes;
 
-    private CommandRun run(String command) {
-        return CommandRun.of((command + " --server " + nodes.servers(3)).split(" "));
-    }
-
-    private String ok(String command) {
-        CommandRun run = run(command + " --timeout 60s");
-        assertThat(run.status()).as(command + ": " + run).isZero();
-        return run.out();
-    }
-
     @AfterEach
     void stop() throws IOException {
         nodes.close();
@@ -57,16 +47,7 @@ class DiskSpaceCommandTest {
 
     @BeforeEach
     void start() throws IOException {
-        nodes = LocalCluster.daemons(directory);
-        nodes.start(1);
-        nodes.start(2);
-        nodes.start(3);
-        ok("init");
-    }
-
-    private void fill(int node) throws IOException {
-        nodes.stop(node);
-        nodes.start(node, FULL);
+        nodes = LocalCluster.daemons(directory).init(3);
     }
 
     private static Bytes value() {
@@ -76,9 +57,9 @@ class DiskSpaceCommandTest {
     }
 
     private void awaitRefusal(String command, String text) {
-        await().atMost(TIMEOUT)
-                .untilAsserted(() ->
-                        assertThat(run(command + " --timeout 500ms").err()).contains("DISK_FULL", text));
+        await().atMost(TIMEOUT).untilAsserted(() -> assertThat(
+                        nodes.attempt(command + " --timeout 500ms").err())
+                .contains("DISK_FULL", text));
     }
 
     private List<Path> largeTables() throws IOException {
@@ -94,67 +75,69 @@ class DiskSpaceCommandTest {
     void whatFreesSpaceWorksBelowTheReserve() throws IOException {
         try (QuorateClient client = QuorateClient.of(nodes.address(1))) {
             for (String engine : ENGINES) {
-                ok("shards create " + engine + " --consensus " + engine);
+                nodes.run("shards create " + engine + " --consensus " + engine);
                 KvClient.of(client.shard(new ShardId(engine)))
                         .withConcern(WriteConcern.ALL)
                         .put(Bytes.utf8("large"), value());
-                ok("kv put " + engine + " apple 3 --concern all");
-                ok("snapshot take " + engine);
+                nodes.run("kv put " + engine + " apple 3 --concern all");
+                nodes.run("snapshot take " + engine);
             }
         }
         Path file = Files.writeString(directory.resolve("file"), "striped");
-        ok("raid put raft file " + file + " --redundancy raid5:2+1");
-        fill(1);
-        fill(2);
+        nodes.run("raid put raft file " + file + " --redundancy raid5:2+1");
+        nodes.start(1, FULL);
+        nodes.start(2, FULL);
         nodes.stop(3);
         assertThat(largeTables()).isNotEmpty();
 
         awaitRefusal("shards create more --nodes n1,n2", "reserve");
-        ok("raid delete raft file --yes");
+        nodes.run("raid delete raft file --yes");
         for (String engine : ENGINES) {
             awaitRefusal("kv put " + engine + " apple 4", "reserve");
-            ok("kv delete " + engine + " large");
-            ok("peers remove " + engine + " n3");
+            nodes.run("kv delete " + engine + " large");
+            nodes.run("peers remove " + engine + " n3");
         }
         await().atMost(TIMEOUT)
                 .ignoreException(UncheckedIOException.class)
                 .untilAsserted(() -> assertThat(largeTables()).isEmpty());
-        fill(1);
+        nodes.start(1, FULL);
         for (String engine : ENGINES) {
-            assertThat(ok("kv get " + engine + " apple")).isEqualToIgnoringNewLines("3");
-            ok("shards remove " + engine + " --yes");
+            assertThat(nodes.run("kv get " + engine + " apple")).isEqualToIgnoringNewLines("3");
+            nodes.run("shards remove " + engine + " --yes");
         }
     }
 
     /** Only n2 is short of space, and it leads neither shard. */
     @Test
     void aDeadVoterOrReaderStopsItsOwnShardAndIsNamed() throws IOException {
-        ok("shards create witnessed --nodes n1,n3");
-        ok("peers add witnessed " + nodes.address(2) + " --role witness");
-        ok("shards create read --nodes n1 --consensus paxos");
-        ok("peers add read " + nodes.address(2));
-        ok("slots create read away");
-        ok("slots create read limited --max-bytes 1000000");
-        fill(2);
+        nodes.run("shards create witnessed --nodes n1,n3");
+        nodes.run("peers add witnessed " + nodes.address(2) + " --role witness");
+        nodes.run("shards create read --nodes n1 --consensus paxos");
+        nodes.run("peers add read " + nodes.address(2));
+        nodes.run("slots create read away");
+        nodes.run("slots create read limited --max-bytes 1000000");
+        nodes.start(2, FULL);
         nodes.stop(3);
 
-        ok("leader transfer read n1");
-        assertThat(run("peers remove read n1").err()).contains("DISK_FULL", "no writes without n1");
+        nodes.run("leader transfer read n1");
+        assertThat(nodes.attempt("peers remove read n1").err()).contains("DISK_FULL", "no writes without n1");
         writeUntilRefused("witnessed", "peers remove");
         writeUntilRefused("read", "slot 'away'");
-        assertThat(run("status --json").out()).contains("log_retained", "slot_invalidated", "slot 'limited'");
-        assertThat(run("log tail read --slot limited").err()).contains("invalidated");
+        assertThat(nodes.attempt("status --json").out()).contains("log_retained", "slot_invalidated", "slot 'limited'");
+        assertThat(nodes.attempt("log tail read --slot limited").err()).contains("invalidated");
 
-        ok("kv delete read large");
-        ok("peers remove witnessed n3");
-        ok("slots drop read away --yes");
-        ok("kv put read apple 3");
-        ok("kv put witnessed apple 3");
-        assertThat(run("status --json").out()).doesNotContain("log_retained");
+        nodes.run("kv delete read large");
+        nodes.run("peers remove witnessed n3");
+        nodes.run("slots drop read away --yes");
+        nodes.run("kv put read apple 3");
+        nodes.run("kv put witnessed apple 3");
+        await().atMost(TIMEOUT)
+                .untilAsserted(
+                        () -> assertThat(nodes.attempt("status --json").out()).doesNotContain("log_retained"));
     }
 
     private void writeUntilRefused(String shard, String holder) {
-        ok("kv put " + shard + " apple 1");
+        nodes.run("kv put " + shard + " apple 1");
         Bytes value = value();
         try (QuorateClient client = QuorateClient.of(nodes.address(1))) {
             KvClient keys = KvClient.of(client.shard(new ShardId(shard)));
@@ -163,7 +146,7 @@ class DiskSpaceCommandTest {
                 if (put.thenApply(written -> false)
                                 .completeOnTimeout(true, 1, TimeUnit.SECONDS)
                                 .join()
-                        && run("status").out().contains("shard " + shard + ": writes are refused")) {
+                        && nodes.attempt("status").out().contains("shard " + shard + ": writes are refused")) {
                     break;
                 }
             }

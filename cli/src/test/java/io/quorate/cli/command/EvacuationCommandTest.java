@@ -35,12 +35,9 @@ class EvacuationCommandTest {
     private Path directory;
 
     private LocalCluster nodes;
-    private String servers;
 
     private CommandRun run(ExitCode expected, String command) {
-        CommandRun run = CommandRun.of((command + " --timeout 60s --server " + servers).split(" "));
-        assertThat(run.status()).as(command + ": " + run).isEqualTo(expected.status());
-        return run;
+        return nodes.expect(expected, command + " --server " + nodes.servers(3));
     }
 
     private String ok(String command) {
@@ -54,12 +51,7 @@ class EvacuationCommandTest {
 
     /** Starts a cluster with one shard of each engine. */
     private void startThreeNodes() throws IOException {
-        nodes = LocalCluster.daemons(directory);
-        nodes.start(1);
-        nodes.start(2);
-        nodes.start(3);
-        servers = nodes.servers(3);
-        ok("init");
+        nodes = LocalCluster.daemons(directory).init(3);
         for (String engine : ENGINES) {
             ok("shards create " + engine + " --consensus " + engine);
             ok("kv put " + engine + " apple 3 --concern all");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.manual.ManualPage;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
@@ -43,31 +44,24 @@ class GossipCommandsTest {
     @TempDir
     private Path directory;
 
-    private ManualShell shell;
-    private List<String> addresses;
+    private LocalCluster nodes;
 
     @BeforeEach
-    void startThreeNodes() throws Exception {
-        shell = new ManualShell(directory, "/tmp/q");
-        List<String> readme = ManualPage.of("README.md").blocks("## Start three nodes", "sh");
-        shell.run(readme.get(0));
-        shell.start("n2", "n3");
-        shell.run(readme.get(1).lines().limit(2).collect(Collectors.joining("\n")));
-        addresses = List.of(System.getProperty("QUORATE_SERVER").split(","));
+    void prepareNodes() {
+        nodes = LocalCluster.daemons(directory);
     }
 
     @AfterEach
     void stopTheNodes() throws IOException {
-        shell.close();
+        nodes.close();
     }
 
     private String at(int node, String arguments) {
-        return shell.quorate(arguments + " --server " + addresses.get(node - 1));
+        return nodes.run(arguments + " --server " + nodes.address(node));
     }
 
     private CommandRun attempt(int node, String arguments) {
-        String timeout = arguments.contains("--timeout") ? "" : " --timeout 60s";
-        return CommandRun.of((arguments + timeout + " --server " + addresses.get(node - 1)).split(" "));
+        return nodes.attempt(arguments + " --server " + nodes.address(node), progress -> {});
     }
 
     private static String token(String written) {
@@ -75,12 +69,12 @@ class GossipCommandsTest {
     }
 
     private QuorateClient client(int node) {
-        return QuorateClient.create(ClientConfig.of(addresses.get(node - 1)).withTimeout(TwoClusters.PATIENCE));
+        return QuorateClient.create(ClientConfig.of(nodes.address(node)).withTimeout(TwoClusters.PATIENCE));
     }
 
     @Test
-    void everyReplicaTakesWritesAndATokenShowsThemAtAnother() {
-        shell.quorate("shards create carts --consensus gossip");
+    void everyReplicaTakesWritesAndATokenShowsThemAtAnother() throws IOException {
+        nodes.init(3).run("shards create carts --consensus gossip");
         for (int node = 1; node <= 3; node++) {
             String written = at(node, "kv put carts k" + node + " v" + node);
             assertThat(written).matches("on n\\d, concern one, token \\S+");
@@ -98,24 +92,24 @@ class GossipCommandsTest {
     @Tag("integration")
     @Test
     void aLoneReplicaServesAfterARestartAndItsConflictsCanBeResolved() throws IOException {
-        shell.quorate("shards create carts --consensus gossip --conflicts siblings");
+        nodes.init(3).run("shards create carts --consensus gossip --conflicts siblings");
         for (int node = 1; node <= 3; node++) {
             at(node, "kv put carts ready" + node + " yes --concern all");
         }
-        shell.stop("n2", "n3");
+        nodes.stopAll(List.of("n2", "n3"));
         String first = token(at(1, "kv put carts ann apples"));
         assertThat(attempt(1, "crdt counter carts visits --by 2 --concern majority --timeout 5s")
                         .status())
                 .isEqualTo(ExitCode.PARTLY.status());
-        shell.stop("n1");
-        shell.start("n2");
+        nodes.stop("n1");
+        nodes.start("n2");
         String second = at(2, "kv put carts ann pears");
         assertThat(second).startsWith("on n2,");
         at(2, "crdt counter carts visits --by 3");
         assertThat(attempt(2, "kv get carts ann --timeout 3s --token " + first).status())
                 .isEqualTo(ExitCode.UNAVAILABLE.status());
 
-        shell.start("n1", "n3");
+        nodes.startAll(List.of("n1", "n3"));
         assertThat(at(3, "conflicts list carts --token " + first + " --token " + token(second)))
                 .contains("ann\tcontext ", "apples\tn1", "pears\tn2");
         // Another replica may have answered in place of n3, which has just started.
@@ -131,26 +125,37 @@ class GossipCommandsTest {
     @Tag("integration")
     @Test
     void theCommandsOfTheManualRunAndAnExportLoadsIntoAnotherShard() throws Exception {
-        for (String heading : List.of("## Write and read", "## Counters, sets and maps", "## Back up a shard")) {
-            shell.run(PAGE.blocks(heading, "sh").get(0));
-        }
-        assertThat(shell.quorate("kv scan restored"))
-                .isEqualTo(shell.quorate("kv scan carts"))
-                .contains("ann\tapples", "visits\t5", "tags\tnew\tsale", "bob\tapples=3");
+        try (ManualShell shell = new ManualShell(directory, "/tmp/q")) {
+            List<String> readme = ManualPage.of("README.md").blocks("## Start three nodes", "sh");
+            shell.run(readme.get(0));
+            shell.start("n2", "n3");
+            shell.run(readme.get(1).lines().limit(2).collect(Collectors.joining("\n")));
+            for (String heading : List.of("## Write and read", "## Counters, sets and maps", "## Back up a shard")) {
+                shell.run(PAGE.blocks(heading, "sh").get(0));
+            }
+            assertThat(shell.quorate("kv scan restored"))
+                    .isEqualTo(shell.quorate("kv scan carts"))
+                    .contains("ann\tapples", "visits\t5", "tags\tnew\tsale", "bob\tapples=3");
 
-        Path export = directory.resolve("carts.export");
-        assertThat(attempt(1, "kv export carts --save " + export).err()).contains("exists");
-        byte[] whole = Files.readAllBytes(export);
-        Files.write(export, Arrays.copyOf(whole, whole.length - 1));
-        shell.quorate("shards create empty --consensus gossip");
-        assertThat(attempt(1, "kv load empty --input " + export).err()).contains("truncated", "nothing was loaded");
-        assertThat(shell.quorate("kv scan empty")).startsWith("(0 entries");
+            String servers = " --timeout 60s --server " + System.getProperty("QUORATE_SERVER");
+            Path export = directory.resolve("carts.export");
+            assertThat(CommandRun.of(("kv export carts --save " + export + servers).split(" "))
+                            .err())
+                    .contains("exists");
+            byte[] whole = Files.readAllBytes(export);
+            Files.write(export, Arrays.copyOf(whole, whole.length - 1));
+            shell.quorate("shards create empty --consensus gossip");
+            assertThat(CommandRun.of(("kv load empty --input " + export + servers).split(" "))
+                            .err())
+                    .contains("truncated", "nothing was loaded");
+            assertThat(shell.quorate("kv scan empty")).startsWith("(0 entries");
+        }
     }
 
     @Tag("integration")
     @Test
     void aJavaClientMovesToAnotherReplicaAndReadsItsOwnWrites() throws IOException {
-        shell.quorate("shards create carts --consensus gossip");
+        nodes.init(3).run("shards create carts --consensus gossip");
         try (QuorateClient client = client(1)) {
             KvClient kv = KvClient.of(client.shard(CARTS));
             KvWritten first = kv.withConcern(WriteConcern.ALL).put(KEY, Bytes.utf8("one"));
@@ -166,7 +171,7 @@ class GossipCommandsTest {
                     .isInstanceOf(Rejected.class);
 
             NodeId used = first.receipt().orElseThrow().replica();
-            shell.stop(used.value());
+            nodes.stop(used.value());
 
             SessionToken token = SessionToken.parse(first.token().toString());
             assertThat(kv.after(token).get(KEY).orElseThrow().value().utf8()).isEqualTo("one");

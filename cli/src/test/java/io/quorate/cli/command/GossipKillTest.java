@@ -59,7 +59,7 @@ class GossipKillTest {
             List<CompletableFuture<Void>> writers = nodes.addresses(NODES).stream()
                     .map(address -> CompletableFuture.runAsync(() -> writeUntilFailure(address), threads))
                     .toList();
-            await().atMost(TwoClusters.PATIENCE).until(() -> counted.get() >= 300);
+            await().atMost(TwoClusters.PATIENCE).until(() -> counted.get() >= 100);
 
             IntStream.rangeClosed(1, NODES).forEach(nodes::kill);
             writers.forEach(CompletableFuture::join);

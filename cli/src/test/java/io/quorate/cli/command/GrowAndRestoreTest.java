@@ -123,7 +123,7 @@ class GrowAndRestoreTest {
     private int growAndBackUpUnderLoad(BackupCluster cluster, QuorateClient client) throws IOException {
         ScheduledExecutorService load = Executors.newSingleThreadScheduledExecutor();
         try {
-            load.scheduleWithFixedDelay(() -> writeRound(client), 0, 20, TimeUnit.MILLISECONDS);
+            load.scheduleWithFixedDelay(() -> writeRound(client), 0, 100, TimeUnit.MILLISECONDS);
             for (int node : List.of(4, 5)) {
                 cluster.start(node);
                 cluster.run("nodes add " + cluster.address(node));

@@ -31,7 +31,6 @@ import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -375,15 +374,7 @@ class HttpApiTest {
     void aPossibleLossIsListedUntilItIsAcknowledged() {
         PossibleLoss loss =
                 new PossibleLoss("orders-1", new ShardId("orders"), Optional.empty(), Optional.of("f"), "damaged", 0);
-        try (ClusterAdmin admin = ClusterAdmin.of(nodes.node("n1")
-                .host()
-                .orElseThrow()
-                .shards()
-                .addresses()
-                .addresses()
-                .toArray(String[]::new))) {
-            NodeModules.calls(admin).onMetadata(LossOps.RECORD, loss);
-        }
+        NodeModules.calls(admin).onMetadata(LossOps.RECORD, loss);
 
         api.get("losses").expect(200, "\"id\":\"orders-1\"");
         api.delete("losses/orders-1").expect(400, "NOT_CONFIRMED");
@@ -398,15 +389,14 @@ class HttpApiTest {
     }
 
     @Test
-    void theClusterRunsASplitAndASwitchoverCanBeAborted(@TempDir Path directory) throws IOException {
+    void theClusterRunsASplitAndASwitchoverCanBeAborted() {
         api.post("shards", "{'name':'whole','nodes':['n1']}").expect(201);
         api.post("shards/whole/split", "{}").expect(400, "NOT_CONFIRMED");
         api.post("shards/whole/split", "{'into':['x'],'confirm':true}").expect(400, "two different names");
         api.post("shards/whole/split", "{'confirm':true}")
                 .expect(409, "no route")
                 .expect(409, "rejected");
-        nodes.run("topology apply --yes "
-                + Files.writeString(directory.resolve("route"), "routes: {r: {hash: [whole]}}"));
+        nodes.apply("routes: {r: {hash: [whole]}}");
 
         // A switchover waits for the standby 'late', whose shard does not exist.
         api.post("shards", "{'name':'spare','nodes':['n2'],'standby':true}").expect(201);

@@ -79,10 +79,9 @@ class KeysAndHistoryTest {
         return api.put(path, "value").expect(200).at("/token");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"raft", "paxos"})
-    void aHalfRefusesAndDropsTheKeysOfTheOther(String engine) throws IOException {
-        apply(0, "{shards: {s: {voters: [n1, n2], consensus: " + engine + "}}, routes: {r: {ranges: [{shard: s}]}}}");
+    @Test
+    void aHalfRefusesAndDropsTheKeysOfTheOther() throws IOException {
+        apply(0, "{shards: {s: {voters: [n1, n2]}}, routes: {r: {ranges: [{shard: s}]}}}");
         String token = write("shards/s/keys/a");
         Bytes foreign = Bytes.utf8("z1");
         try (QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(1)))) {

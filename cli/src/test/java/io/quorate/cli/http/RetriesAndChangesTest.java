@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWritten;
@@ -13,14 +12,12 @@ import io.quorate.statemachine.route.Router;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.IdempotencyKey;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -174,19 +171,19 @@ class RetriesAndChangesTest {
     }
 
     @Test
-    void aClientOfARouteLosesAndDoublesNoWriteInASplit() throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("people.yaml"),
-                "shards: {all: {voters: [n1]}}\nroutes: {people: {ranges: [{to: zz, shard: all}]}}\n");
-        nodes.run("topology apply " + file + " --yes");
+    void aClientOfARouteLosesAndDoublesNoWriteInASplit() {
+        nodes.apply("shards: {all: {voters: [n1]}}\nroutes: {people: {ranges: [{to: zz, shard: all}]}}\n");
         String route = "shards/people/";
         String both = "{'writes':[{'key':'b','value':'1'},{'key':'y','value':'1'}]}";
         ApiCaller.Exchange first =
                 keyed("both").post(route + "transactions", both).expect(200);
         String tag = api.get(route + "keys/y").expect(200, "1").header("ETag");
+        List<KvWritten> keyedPuts = keyedPuts();
         String start = position("people");
+        String startOfShard = position("all");
         List<String> written = new ArrayList<>();
-        try (EventReader events = new EventReader(api, route + "changes")) {
+        try (EventReader events = new EventReader(api, route + "changes");
+                EventReader ofShard = new EventReader(api, "shards/all/changes?prefix=unused")) {
             CompletableFuture<String> split = CompletableFuture.supplyAsync(
                     () -> nodes.printed(0, "shards split all --at m --into a-l,m-z --yes"),
                     task -> new Thread(task).start());
@@ -210,17 +207,43 @@ class RetriesAndChangesTest {
             }
             assertThat(event.data().path("status").asInt()).as("%s", event).isEqualTo(410);
             assertThat(seen).isNotEmpty().isEqualTo(written.subList(0, seen.size()));
+            assertThat(endOf(ofShard).data().path("code").asText()).isIn("STANDBY", "SHARD_REPLACED");
         }
+        assertThat(api.get("shards/all/changes?after=" + startOfShard)
+                        .expect(200)
+                        .text())
+                .containsSubsequence("\"a0\"", "event: end", "SHARD_REPLACED");
+        api.get("shards/a-l/changes?after=" + startOfShard).expect(410);
         api.get(route + "changes?after=" + start).expect(410, "SHARD_REPLACED");
-        written.addAll(List.of("b", "y"));
+        written.addAll(List.of("b", "y", "k", "w"));
         assertThat(keysOf(route)).isEqualTo(written.stream().sorted().toList());
         keyed("both").post(route + "transactions", both).expect(200, first.text());
+        assertThat(keyedPuts()).as("each half knows the keys").isEqualTo(keyedPuts);
         keyed("new").post(route + "transactions", both).expect(409, "CROSS_SHARD");
         api.post(route + "transactions", both).expect(409, "[a-l, m-z]");
         api.get(route + "keys/y?after=" + first.at("/token")).expect(200);
         api.with("If-Match", tag).put(route + "keys/y", "2").expect(200);
         api.put(route + "keys/zzz", "").expect(409, "UNROUTED_KEY");
         checkBothHalves(route);
+    }
+
+    /** Writes one key of each half, always with the same idempotency keys. */
+    private static List<KvWritten> keyedPuts() {
+        try (QuorateClient client = nodes.client()) {
+            Router router = Router.open(client, "people");
+            return Stream.of("k", "w")
+                    .map(Bytes::utf8)
+                    .map(key -> KvClient.of(router.at(key).idempotent(new IdempotencyKey(key.utf8())))
+                            .put(key, key))
+                    .toList();
+        }
+    }
+
+    private static EventReader.Event endOf(EventReader events) {
+        return Stream.generate(events::next)
+                .filter(event -> event.name().equals("end"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static List<String> keysOf(String route) {
@@ -262,33 +285,5 @@ class RetriesAndChangesTest {
         api.get(route + "keys/c?after=99999999~Yw").expect(410, "OTHER_HISTORY");
         api.get(route + "keys/x?after=99999999~Yw").expect(200);
         api.get(route + "changes?slot=feed").expect(400, "one shard");
-    }
-
-    @Test
-    void aSplitEndsTheStreamAndBothHalvesKnowTheKeys() throws IOException {
-        Path file = Files.writeString(
-                directory.resolve("route.yaml"),
-                "shards: {whole: {voters: [n1]}}\nroutes: {users: {ranges: [{shard: whole}]}}\n");
-        nodes.run("topology apply " + file + " --yes");
-        String start = position("whole");
-        try (EventReader events = new EventReader(api, "shards/whole/changes");
-                QuorateClient client = QuorateClient.create(ClientConfig.of(nodes.address(1)))) {
-            Router router = Router.open(client, "users");
-            Supplier<List<KvWritten>> writes = () -> Stream.of("a", "z")
-                    .map(Bytes::utf8)
-                    .map(key -> KvClient.of(router.at(key).idempotent(new IdempotencyKey(key.utf8())))
-                            .put(key, key))
-                    .toList();
-            List<KvWritten> first = writes.get();
-
-            nodes.run("shards split whole --at m --into low,high --yes");
-
-            assertThat(writes.get()).isEqualTo(first);
-            assertThat(Stream.generate(events::nextChanges).limit(2)).containsExactly("put a a", "put z z");
-            assertThat(events.nextNamed("end").data().path("code").asText()).isIn("STANDBY", "SHARD_REPLACED");
-        }
-        assertThat(api.get("shards/whole/changes?after=" + start).expect(200).text())
-                .containsSubsequence("\"z\"", "event: end", "SHARD_REPLACED");
-        api.get("shards/low/changes?after=" + start).expect(410);
     }
 }

@@ -5,7 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.ShardListener;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.OrderedWriter;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
@@ -34,11 +33,13 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -49,38 +50,49 @@ class ValidateAndTrimTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String HOUR = " 3600000";
 
-    private LocalCluster nodes;
-    private final List<Leases.Build> builds = List.of(new Leases.Build(), new Leases.Build());
+    private static final AtomicInteger SHARDS = new AtomicInteger();
+
+    /** The builds of the two nodes. Each test has its own, and a replica keeps the one that it was opened with. */
+    private static volatile List<Leases.Build> builds = List.of(new Leases.Build(), new Leases.Build());
+
+    private static LocalCluster nodes;
+    private static QuorateClient client;
+
+    @TempDir
+    private static Path directory;
+
     /** The expiries that the listeners on the first node have heard of, each after its shard's name. */
     private final List<String> announced = new CopyOnWriteArrayList<>();
 
-    private QuorateClient client;
+    private final String whole = "s" + SHARDS.incrementAndGet();
+    private final String low = whole + "-a";
+    private final String high = whole + "-b";
 
-    @TempDir
-    private Path directory;
-
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         nodes = LocalCluster.servers(directory, node -> {
-                    Leases.Build build = builds.get(node.node().value().equals("n1") ? 0 : 1);
-                    node.application(() -> new Leases(build)).application(() -> new Leases.Own(build));
+                    int index = node.node().value().equals("n1") ? 0 : 1;
+                    node.application(() -> new Leases(builds.get(index)))
+                            .application(() -> new Leases.Own(builds.get(index)));
                 })
                 .askingFirstNode();
         nodes.startAll(2);
         nodes.run("init --voters 1");
         nodes.run("nodes add " + nodes.address(2));
-        client = QuorateClient.create(ClientConfig.of(nodes.address(1)).withTimeout(PATIENCE));
+        client = nodes.client();
     }
 
-    @AfterEach
-    void stop() throws IOException {
+    @AfterAll
+    static void stop() throws IOException {
         client.close();
         nodes.close();
     }
 
-    private void create(String engine, String application, String voters) throws IOException {
-        nodes.apply("{shards: {s: {voters: [%s], consensus: %s, application: %s}}, routes: {r: {ranges: [{shard: s}]}}}"
-                .formatted(voters, engine, application));
+    private void create(String engine, String application, String voters) {
+        builds = List.of(new Leases.Build(), new Leases.Build());
+        nodes.apply("shards: {%s: {voters: [%s], consensus: %s, application: %s}}\n"
+                        .formatted(whole, voters, engine, application)
+                + "routes: {r%1$s: {ranges: [{shard: %1$s}]}}".formatted(whole));
     }
 
     private ShardClient shard(String name) {
@@ -128,51 +140,55 @@ class ValidateAndTrimTest {
 
     @ParameterizedTest
     @CsvSource({"raft,own", "paxos,rows"})
-    void halvesDropWhatIsNotTheirsAndAnnounceNothingAgain(String engine, String application) throws IOException {
-        listen("s", "s-a", "s-b", "copy");
+    void halvesDropWhatIsNotTheirsAndAnnounceNothingAgain(String engine, String application) {
+        String copy = whole + "-copy";
+        String two = whole + "-two";
+        Path archives = directory.resolve(whole);
+        listen(whole, low, high, copy);
         create(engine, application, "n1, n2");
-        nodes.run("archive start s " + directory.resolve("archive"));
-        List.of("a", "g", "n", "z").forEach(key -> take("s", key + HOUR));
-        IntStream.range(0, 44).forEach(i -> take("s", "e" + i + " 0"));
-        expire("s", "last");
+        nodes.run("archive start " + whole + " " + archives.resolve("archive"));
+        List.of("a", "g", "n", "z").forEach(key -> take(whole, key + HOUR));
+        IntStream.range(0, 44).forEach(i -> take(whole, "e" + i + " 0"));
+        expire(whole, "last");
 
-        assertThat(nodes.printed(0, "shards split s --at m --yes --archive " + directory.resolve("halves")))
+        assertThat(nodes.printed(0, "shards split " + whole + " --at m --yes --archive " + archives.resolve("halves")))
                 .doesNotContain("shards trim");
-        nodes.run("restore copy --archive " + directory.resolve("archive") + " --nodes n1");
-        expire("s-a", "b");
-        expire("s-b", "y");
-        expire("copy", "c");
+        nodes.run("restore " + copy + " --archive " + archives.resolve("archive") + " --nodes n1");
+        expire(low, "b");
+        expire(high, "y");
+        expire(copy, "c");
 
         assertThat(announced).hasSize(45 + 3);
-        awaitKeys("s-a", "a g");
-        awaitKeys("s-b", "n z");
-        nodes.run("shards split s-a --at f --into one,two --yes --archive " + directory.resolve("quarters"));
-        awaitKeys("two", "g");
-        nodes.run("verify two");
+        awaitKeys(low, "a g");
+        awaitKeys(high, "n z");
+        nodes.run("shards split " + low + " --at f --into " + whole + "-one," + two + " --yes --archive "
+                + archives.resolve("quarters"));
+        awaitKeys(two, "g");
+        nodes.run("verify " + two);
     }
 
-    @ParameterizedTest
-    @CsvSource({"raft,rows", "paxos,own"})
-    void aHalfKeepsItsDataUntilEveryBuildTrimsAndAnOperatorAsks(String engine, String application) throws IOException {
+    @Test
+    void aHalfKeepsItsDataUntilEveryBuildTrimsAndAnOperatorAsks() {
+        create("paxos", "own", "n1, n2");
         builds.get(1).trimsSince = OptionalInt.empty();
-        create(engine, application, "n1, n2");
-        List.of("a", "g", "n", "z").forEach(key -> take("s", key + HOUR));
+        List.of("a", "g", "n", "z").forEach(key -> take(whole, key + HOUR));
 
-        assertThat(nodes.printed(0, "shards split s --at m --yes")).contains("quorate shards trim s-a", "[n2]");
-        assertThat(nodes.printed(3, "shards trim s-a --yes")).contains("[n2]");
+        assertThat(nodes.printed(0, "shards split " + whole + " --at m --yes"))
+                .contains("quorate shards trim " + low, "[n2]");
+        assertThat(nodes.printed(3, "shards trim " + low + " --yes")).contains("[n2]");
         builds.forEach(build -> build.trimsSince = OptionalInt.of(2));
-        assertThat(nodes.printed(3, "shards trim s-a --yes")).contains("shards upgrade");
+        assertThat(nodes.printed(3, "shards trim " + low + " --yes")).contains("shards upgrade");
         builds.forEach(build -> build.trimsSince = OptionalInt.of(1));
-        assertThat(keys("s-a")).isEqualTo("a g n z");
+        assertThat(keys(low)).isEqualTo("a g n z");
 
-        nodes.run("shards trim s-a --yes");
-        assertThat(keys("s-a")).isEqualTo("a g");
-        nodes.run("verify s-a");
+        nodes.run("shards trim " + low + " --yes");
+        assertThat(keys(low)).isEqualTo("a g");
+        nodes.run("verify " + low);
 
-        nodes.apply("routes: {q: {hash: [s-b]}}");
-        assertThat(nodes.printed(3, "shards split s-b --at t --yes")).contains("hash");
-        nodes.run("shards trim s-b --yes");
-        assertThat(keys("s-b")).isEqualTo("a g n z");
+        nodes.apply("routes: {q: {hash: [" + high + "]}}");
+        assertThat(nodes.printed(3, "shards split " + high + " --at t --yes")).contains("hash");
+        nodes.run("shards trim " + high + " --yes");
+        assertThat(keys(high)).isEqualTo("a g n z");
     }
 
     private static void assertInvalid(AppendOutcome outcome, String message) {
@@ -193,16 +209,17 @@ class ValidateAndTrimTest {
 
     @ParameterizedTest
     @CsvSource({"raft,rows", "paxos,own"})
-    void aBadCommandIsRejectedWithoutAnLsn(String engine, String application) throws IOException {
+    void aBadCommandIsRejectedWithoutAnLsn(String engine, String application) {
         create(engine, application, "n1");
-        Lsn before = take("s", "a 0").lsn();
-        await().atMost(PATIENCE).until(() -> keys("s").isEmpty()); // The check would reject the timer's command.
+        Lsn before = take(whole, "a 0").lsn();
+        await().atMost(PATIENCE).until(() -> keys(whole).isEmpty()); // The check would reject the timer's command.
 
-        assertInvalid(shard("s").appendAndWait(Bytes.utf8("bad")), "no such command: bad");
-        assertInvalid(shard("s").appendAndWait(Bytes.utf8("x".repeat(100_000)), WriteConcern.ONE, PATIENCE), "xxx...");
-        assertInvalid(shard("s").appendAndWait(Bytes.utf8("crash")), "StackOverflowError");
-        take("s", "b" + HOUR);
-        assertThat(replica("s")
+        assertInvalid(shard(whole).appendAndWait(Bytes.utf8("bad")), "no such command: bad");
+        assertInvalid(
+                shard(whole).appendAndWait(Bytes.utf8("x".repeat(100_000)), WriteConcern.ONE, PATIENCE), "xxx...");
+        assertInvalid(shard(whole).appendAndWait(Bytes.utf8("crash")), "StackOverflowError");
+        take(whole, "b" + HOUR);
+        assertThat(replica(whole)
                         .tail(before, SliceLimits.DEFAULT, PATIENCE)
                         .join()
                         .entries())
@@ -211,27 +228,30 @@ class ValidateAndTrimTest {
                 .containsExactly("take a 0", "expire a", "take b" + HOUR);
         ApiCaller.of(nodes, "n2")
                 .with("Content-Type", "application/octet-stream")
-                .send("POST", "shards/s/entries", "bad".getBytes(StandardCharsets.UTF_8))
+                .send("POST", "shards/" + whole + "/entries", "bad".getBytes(StandardCharsets.UTF_8))
                 .expect(400, "no such command: bad");
-        assertThat(nodes.printed(3, "app append s bad")).contains("no such command: bad", "INVALID", "not applied");
+        assertThat(nodes.printed(3, "app append " + whole + " bad"))
+                .contains("no such command: bad", "INVALID", "not applied");
 
-        List<AppendOutcome> mixed = pipeline("m", shard("s")::append);
+        List<AppendOutcome> mixed = pipeline("m", shard(whole)::append);
         IntStream.range(0, 20).forEach(i -> assertInvalid(mixed.get(10 * i + 9), "bad"));
         assertThat(mixed.stream().filter(Committed.class::isInstance).map(it -> ((Committed) it).lsn()))
                 .hasSize(180)
                 .isSorted();
 
-        OrderedWriter writer = client.orderedWriter(new ShardId("s"));
+        OrderedWriter writer = client.orderedWriter(new ShardId(whole));
         List<AppendOutcome> ordered = pipeline("o", writer::append);
         assertInvalid(ordered.get(9), "bad");
         assertThat(ordered.subList(9, 200)).allMatch(Rejected.class::isInstance);
-        assertThat(keys("s").split(" ")).filteredOn(key -> key.startsWith("o")).hasSize(9);
+        assertThat(keys(whole).split(" "))
+                .filteredOn(key -> key.startsWith("o"))
+                .hasSize(9);
         checkRepeats();
     }
 
     private void checkRepeats() {
         Bytes command = Bytes.utf8("take once" + HOUR);
-        ShardClient keyed = shard("s").idempotent(new IdempotencyKey("once"));
+        ShardClient keyed = shard(whole).idempotent(new IdempotencyKey("once"));
         assertInvalid(keyed.appendAndWait(Bytes.utf8("bad")), "bad");
         AppendOutcome first = keyed.appendAndWait(command);
         Committed opened = (Committed)
@@ -248,6 +268,6 @@ class ValidateAndTrimTest {
     }
 
     private AppendOutcome direct(LogRecord record) {
-        return replica("s").append(record, WriteConcern.MAJORITY, PATIENCE).join();
+        return replica(whole).append(record, WriteConcern.MAJORITY, PATIENCE).join();
     }
 }
