@@ -2,12 +2,12 @@ package io.quorate.tests.connections;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.cli.fixture.NodeStarter;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.KvCommand;
-import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.tests.connections.Firewall.Session;
@@ -21,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -36,7 +35,7 @@ class SilentConnectionsTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final List<Firewall> firewalls = new ArrayList<>();
-    private final List<QuorateNode> nodes = new ArrayList<>();
+    private LocalCluster nodes;
     private ClusterAdmin admin;
     private QuorateClient client;
 
@@ -44,30 +43,27 @@ class SilentConnectionsTest {
     private Path directory;
 
     private void start(RatisSettings settings) throws Exception {
-        List<Integer> ports = LoopbackPorts.pick(3);
-        for (int port : ports) {
-            firewalls.add(new Firewall(port));
+        nodes = new LocalCluster(directory, NodeStarter.embedded((spec, node) -> node.listen(
+                                nodes.address(spec.name() + "/behind"))
+                        .raft(settings)))
+                .withRealPeriods();
+        for (String name : List.of("n0", "n1", "n2")) {
+            Firewall firewall = new Firewall(
+                    Integer.parseInt(nodes.address(name + "/behind").split(":")[1]));
+            firewalls.add(firewall);
+            nodes.startAt(name, firewall.address());
         }
-        List<String> addresses = firewalls.stream().map(Firewall::address).toList();
-        for (int i = 0; i < ports.size(); i++) {
-            nodes.add(QuorateNode.builder("n" + i, addresses.get(i), directory.resolve("n" + i))
-                    .listen("127.0.0.1:" + ports.get(i))
-                    .raft(settings)
-                    .start());
-        }
-        admin = new ClusterAdmin(addresses, Optional.empty(), PATIENCE, line -> {});
+        admin = nodes.admin();
         admin.init(3);
         admin.createShard(SHARD, "kv", List.of(), 3, SuiteEngine.consensus());
-        client = QuorateClient.create(ClientConfig.of(addresses.toArray(String[]::new)));
+        client = QuorateClient.create(ClientConfig.of(nodes.addresses().toArray(String[]::new)));
     }
 
     @AfterEach
     void stop() throws IOException {
         client.close();
         admin.close();
-        for (QuorateNode node : nodes) {
-            node.close();
-        }
+        nodes.close();
         for (Firewall firewall : firewalls) {
             firewall.close();
         }

@@ -3,7 +3,6 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.cli.command.Main;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -12,15 +11,12 @@ import io.quorate.tests.cluster.RaftOnly;
 import io.quorate.tests.cluster.Replicas;
 import io.quorate.tests.cluster.SuiteEngine;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -51,9 +47,7 @@ class DamagedDirectoryTest {
     @BeforeEach
     void found() throws IOException {
         nodes = LocalCluster.embedded(directory, name -> new Ledger());
-        for (String name : List.of("n1", "n2", VICTIM)) {
-            nodes.start(name);
-        }
+        nodes.startAll(3);
         admin = nodes.admin();
         client = nodes.client();
         admin.init(3);
@@ -132,20 +126,11 @@ class DamagedDirectoryTest {
         String said = nodes.host(VICTIM).shards().damaged().reasons().get(Orders.SHARD.value());
         assertThat(said).contains("checkpoint file " + table + " has checksum");
         Orders.put(client, KEYS + 1);
-        command("repair");
+        nodes.run("repair --server " + nodes.address("n1"));
         Orders.assertEqualDigests(admin, 3);
         nodes.stop("n1");
         Orders.put(client, KEYS + 2);
         Orders.assertAllThere(client, KEYS + 3);
-    }
-
-    private void command(String... words) {
-        StringWriter said = new StringWriter();
-        List<String> all = new ArrayList<>(List.of(words));
-        all.addAll(List.of("--server", nodes.address("n1"), "--timeout", LocalCluster.TIMEOUT.toSeconds() + "s"));
-        int exit = Main.commandLine(new PrintWriter(said, true), new PrintWriter(said, true))
-                .execute(all.toArray(String[]::new));
-        assertThat(exit).as(said.toString()).isZero();
     }
 
     private static void flip(Path file) throws IOException {

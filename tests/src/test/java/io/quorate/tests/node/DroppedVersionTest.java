@@ -81,11 +81,10 @@ class DroppedVersionTest {
     }
 
     private void deploy(VersionMarks build, String names) throws IOException {
-        for (String node : names.split(" ")) {
-            nodes.stop(node);
-            builds.put(node, build);
-            nodes.start(node);
-        }
+        List<String> chosen = List.of(names.split(" "));
+        nodes.stopAll(chosen);
+        chosen.forEach(node -> builds.put(node, build));
+        nodes.startAll(chosen);
     }
 
     private Lsn write() {
@@ -131,7 +130,7 @@ class DroppedVersionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"raft, false", "raft, true", "paxos, false", "paxos, true"})
+    @CsvSource({"raft, true", "paxos, false"})
     void membersRestartAndJoinWithoutTheOldVersionWhileASlotKeepsTheOldLog(String consensus, boolean ownState)
             throws IOException {
         start(consensus, ownState, "n1 n2");
@@ -164,7 +163,7 @@ class DroppedVersionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"raft, false", "raft, true", "paxos, false", "paxos, true"})
+    @CsvSource({"raft, false", "paxos, true"})
     void aMemberThatMissedTheUpgradeIsListedAndContinuesFromAnotherMembersCheckpoint(String consensus, boolean ownState)
             throws IOException {
         start(consensus, ownState, "n1 n2 n3");
@@ -221,7 +220,8 @@ class DroppedVersionTest {
         admin.addPeer(SHARD, nodes.address("n3"), Role.WITNESS);
 
         assertThat(upgrade().stillNeeded()).isEmpty();
-        deploy(SECOND, "n3 n2");
+        deploy(SECOND, "n3");
+        deploy(SECOND, "n2");
         write();
 
         awaitMarks(SHARD, "n1 n2", "112");

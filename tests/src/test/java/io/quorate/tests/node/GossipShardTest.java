@@ -130,9 +130,7 @@ class GossipShardTest {
         assertThat(admin.checkpoint(CARTS).values()).hasSize(3).noneMatch(answer -> answer.has("error"));
         write(ALL, 100, WriteConcern.MAJORITY);
         awaitConverged(ALL, 1800);
-        for (String name : ALL) {
-            nodes.stop(name);
-        }
+        nodes.stopAll();
 
         nodes.start("n1");
         assertThat(counter("n1")).isEqualTo(1800);
@@ -252,12 +250,10 @@ class GossipShardTest {
     @ValueSource(ints = {0, 3, 4, 5, 6})
     void aReplicaThatWasRemovedWhileAwayPassesItsWritesOnBeforeItIsAddedAgain(int step) throws IOException {
         write(ALL, 1, WriteConcern.ALL);
-        nodes.stop("n1");
-        nodes.stop("n2");
+        nodes.stopAll(List.of("n1", "n2"));
         write(List.of("n3"), 10, WriteConcern.ONE);
         nodes.stop("n3");
-        nodes.start("n1");
-        nodes.start("n2");
+        nodes.startAll(2);
         admin.removePeer(CARTS, new NodeId("n3"));
 
         String address = nodes.start("n3").address();

@@ -141,20 +141,6 @@ class ImageRollbackTest {
         }
     }
 
-    @Test
-    void aVoterThatReturnsWithLessToTheSameLeaderCatchesUp() throws IOException {
-        nodes.start(3);
-        put("more");
-        rollBack();
-        nodes.start(2);
-
-        for (ShardId shard : shards) {
-            nodes.awaitEqual(shard);
-            await().atMost(LocalCluster.TIMEOUT)
-                    .until(() -> nodes.status(2, shard).health().isEmpty());
-        }
-    }
-
     /** No write makes the leader notice the loss, and the wait ends before a quiet follower's next heartbeat of its own is due. */
     @Test
     void anIdleLeaderKeepsAskingAVoterThatReturnsWithLess() throws IOException {
@@ -168,6 +154,11 @@ class ImageRollbackTest {
         await().atMost(Duration.ofSeconds(25))
                 .until(() -> nodes.status(2, raft).appliedIndex()
                         == nodes.status(1, raft).appliedIndex());
+        for (ShardId shard : shards) {
+            nodes.awaitEqual(shard);
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> nodes.status(2, shard).health().isEmpty());
+        }
     }
 
     /** An observer cannot win the election itself, so only its report keeps the voters from forking the log. */

@@ -19,7 +19,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -28,62 +29,68 @@ import org.junit.jupiter.api.io.TempDir;
 /** Changes of members where something is wrong, or was left undone. */
 @Tag("integration")
 class MemberChangesTest {
-    private static final ShardId SHARD = new ShardId("s1");
-
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private LocalCluster nodes;
-    private ClusterAdmin admin;
+    private static LocalCluster nodes;
+    private static ClusterAdmin admin;
+    private static int shards;
 
-    @BeforeEach
-    void start() throws IOException {
+    private ShardId shard;
+
+    @BeforeAll
+    static void start() throws IOException {
         nodes = LocalCluster.embedded(directory, node -> new Ledger());
         nodes.startAll(3);
         admin = nodes.admin();
         admin.init(3);
-        admin.createShard(SHARD, Ledger.NAME, List.of(), 3, SuiteEngine.consensus());
     }
 
-    @AfterEach
-    void stop() throws IOException {
+    @BeforeEach
+    void createShard() {
+        shard = new ShardId("s" + ++shards);
+        admin.createShard(shard, Ledger.NAME, LossScenario.ids("n1 n2 n3"), 3, SuiteEngine.consensus());
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
         admin.close();
         nodes.close();
     }
 
     private HostedShard replica(String node) {
-        return nodes.shard(node, SHARD);
+        return nodes.shard(node, shard);
     }
 
     @Test
     @RaftOnly("closes the group through a Ratis client")
     void aVoterWithAProblemIsNoneOfTheMajorityThatMustRemain() throws IOException {
-        admin.transferLeadership(SHARD, new NodeId("n1"));
+        admin.transferLeadership(shard, new NodeId("n1"));
         HostedShard sick = replica("n3");
         Divisions.close(sick, nodes.address("n3"));
         Awaitility.await("n3 says what is wrong")
                 .atMost(LocalCluster.TIMEOUT)
                 .until(() -> sick.status().health().isPresent());
 
-        assertThatThrownBy(() -> admin.removePeer(SHARD, new NodeId("n2")))
+        assertThatThrownBy(() -> admin.removePeer(shard, new NodeId("n2")))
                 .isInstanceOfSatisfying(
                         AdminException.class, e -> assertThat(e.error()).isEqualTo("QUORUM_WOULD_BE_LOST"))
                 .hasMessageContaining("2 voters, of which 1 is well, and needs 2: n3 has a problem (")
                 .hasMessageContaining("closed");
         assertThat(replica("n1").status().peers()).as("nothing changed").hasSize(3);
 
-        admin.removePeer(SHARD, new NodeId("n3"));
+        admin.removePeer(shard, new NodeId("n3"));
         assertThat(replica("n1").status().peers()).hasSize(2);
     }
 
     @Test
     void whoVotesAlreadyIsPromotedWithoutAnyEffect() {
-        admin.transferLeadership(SHARD, new NodeId("n2"));
+        admin.transferLeadership(shard, new NodeId("n2"));
         HostedShard leader = replica("n2");
         long epoch = leader.status().epoch();
 
-        admin.promotePeer(SHARD, new NodeId("n2"));
-        admin.addPeer(SHARD, nodes.address("n2"), true);
+        admin.promotePeer(shard, new NodeId("n2"));
+        admin.addPeer(shard, nodes.address("n2"), true);
 
         assertThat(replica("n2")).as("never closed").isSameAs(leader);
         assertThat(leader.status().leads()).isTrue();
@@ -92,18 +99,18 @@ class MemberChangesTest {
 
     @Test
     void aVoterIsMadeNoObserverInPassing() {
-        assertThatThrownBy(() -> admin.addPeer(SHARD, nodes.address("n2"), false))
-                .hasMessageContaining("node n2 votes in shard s1; to make it an observer, take it out");
+        assertThatThrownBy(() -> admin.addPeer(shard, nodes.address("n2"), false))
+                .hasMessageContaining("node n2 votes in shard " + shard + "; to make it an observer, take it out");
         assertThat(replica("n1").status().peers()).allMatch(peer -> peer.role() == Role.VOTER);
     }
 
     @Test
     void anObserverWhoseAdditionWasBrokenOffVotesOnceItIsAddedAsAVoter() throws IOException {
-        Newcomers.letIn(nodes, admin, SHARD, "n4", Role.OBSERVER);
+        Newcomers.letIn(nodes, admin, shard, "n4", Role.OBSERVER);
 
-        admin.addPeer(SHARD, nodes.address("n4"), true);
+        admin.addPeer(shard, nodes.address("n4"), true);
 
-        admin.transferLeadership(SHARD, new NodeId("n4"));
+        admin.transferLeadership(shard, new NodeId("n4"));
         assertThat(replica("n4").status().leads()).isTrue();
     }
 
@@ -112,19 +119,20 @@ class MemberChangesTest {
     void anObserverThatDoesNotAnswerGetsNoVote() throws IOException {
         ShardId lone = new ShardId("lone");
         admin.createShard(lone, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
-        admin.addPeer(lone, nodes.address("n2"), false);
-        nodes.stop("n2");
+        NodeId gone = new NodeId("n5");
+        admin.addPeer(lone, nodes.start("n5").address(), false);
+        nodes.forget("n5");
 
         try (ClusterAdmin hurried =
                 new ClusterAdmin(nodes.addresses(), Optional.empty(), Duration.ofSeconds(5), line -> {})) {
-            assertThatThrownBy(() -> hurried.promotePeer(lone, new NodeId("n2")))
-                    .hasMessageContaining("n2 does not answer");
+            assertThatThrownBy(() -> hurried.promotePeer(lone, gone)).hasMessageContaining("n5 does not answer");
         }
 
         HostedShard voter = nodes.shard("n1", lone);
         assertThat(voter.status().peers())
                 .filteredOn(peer -> peer.role() == Role.VOTER)
                 .hasSize(1);
-        admin.removePeer(lone, new NodeId("n2"));
+        admin.removePeer(lone, gone);
+        admin.removeNode(gone);
     }
 }

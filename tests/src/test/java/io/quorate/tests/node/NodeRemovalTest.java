@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
-import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
@@ -154,6 +153,7 @@ class NodeRemovalTest {
     @Test
     void aNodeThatIsAliveIsRemovedOnlyWhereItServesNothingAndIsToldAtOnce() throws IOException {
         admin.addPeer(SHARD, nodes.start("n4").address(), true);
+        PeerId peer = nodes.node("n4").identity().peer();
         admin.removePeer(SHARD, FOURTH);
         // what a member keeps that was removed while it was down
         nodes.host("n4").join(nodes.shard("n1", SHARD).descriptor());
@@ -163,6 +163,7 @@ class NodeRemovalTest {
         admin.removeNode(FOURTH);
 
         assertThat(awaitDismissed("n4")).contains("was removed");
+        assertNotNotedAsAMember(peer, nodes.address("n4"));
     }
 
     @Test
@@ -175,15 +176,7 @@ class NodeRemovalTest {
         assertThat(listed()).doesNotContain("n4");
     }
 
-    @Test
-    void whoeverIsRemovedIsNotNotedAsAMember() throws IOException {
-        String address = nodes.start("n4").address();
-        ShardId other = new ShardId("other");
-        admin.createShard(other, KvApplication.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
-        admin.addPeer(other, address, true);
-        PeerId peer = nodes.node("n4").identity().peer();
-        admin.removePeer(other, FOURTH);
-        admin.removeNode(FOURTH);
+    private void assertNotNotedAsAMember(PeerId peer, String address) {
         JsonNode leader = admin.leader(SHARD);
         ObjectNode members = JsonNodeFactory.instance.objectNode();
         members.put("shard", SHARD.value())

@@ -195,7 +195,8 @@ class ReadinessTest {
                     .contains("degraded", "orders on " + behind + ": ", " entries behind; all shards serve, but not");
         }
         awaitReady(behind);
-        assertThat(quorateStatus()).contains("healthy");
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(quorateStatus())
+                .contains("healthy"));
     }
 
     @Test
@@ -228,11 +229,9 @@ class ReadinessTest {
     @Test
     void aReplicaOfANodeThatHasLostItsLeaderAndItsMajorityIsNotReady() throws IOException {
         String alone = leader();
-        for (String node : List.of("n1", "n2", "n3")) {
-            if (!node.equals(alone)) {
-                nodes.stop(node);
-            }
-        }
+        nodes.stopAll(nodes.running().keySet().stream()
+                .filter(node -> !node.equals(alone))
+                .toList());
         awaitNotReady(alone, "no leader is known");
         assertThat(get(alone, "/health").statusCode())
                 .as("nothing is wrong with itself")

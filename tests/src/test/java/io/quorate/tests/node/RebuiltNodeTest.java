@@ -83,8 +83,14 @@ class RebuiltNodeTest {
                 assertThat(after).as("a wiped disk is a new peer").isNotEqualTo(before);
                 assertThatThrownBy(() -> admin.addPeer(SHARD, address, true))
                         .as("two peers of one node would be two votes of one disk")
-                        .isInstanceOfSatisfying(AdminException.class, refused -> assertThat(refused.getMessage())
-                                .contains("earlier life of its disk"));
+                        .isInstanceOfSatisfying(AdminException.class, refused -> {
+                            assertThat(refused.error()).isEqualTo("EARLIER_LIFE");
+                            assertThat(refused.getMessage())
+                                    .contains("earlier life of its disk", before.toString(), "peers remove");
+                        });
+                assertThat(admin.leader(SHARD).path("peers").findValuesAsText("id"))
+                        .contains(before.toString())
+                        .doesNotContain(after.toString());
                 Orders.rebuild(admin, "n3", address);
                 Orders.put(client, KEYS + 1);
                 Orders.assertAllThere(client, KEYS + 2);

@@ -18,7 +18,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,11 +71,19 @@ class RepeatedCallsTest {
             ShardId paxos = create(admin, Consensus.of("paxos"));
             repeatWithoutTheFourthNode(admin, raft);
             repeatWithoutTheFourthNode(admin, paxos);
-            admin.addPeer(raft, fourth, true);
-            assertThat(admin.replacePeer(paxos, N3, fourth).roles()).containsKey(N4);
+            // Each of these three calls first waits for the stopped node, so they run side by side.
+            Executor ownThread = task -> new Thread(task).start();
+            CompletableFuture<?> repeated = CompletableFuture.allOf(
+                    CompletableFuture.runAsync(() -> admin.addPeer(raft, fourth, true), ownThread),
+                    CompletableFuture.runAsync(
+                            () -> assertThat(
+                                            admin.replacePeer(paxos, N3, fourth).roles())
+                                    .containsKey(N4),
+                            ownThread));
 
             assertThatThrownBy(() -> admin.addPeer(ShardId.METADATA, fourth, true))
                     .hasMessageContaining("does not answer");
+            repeated.join();
             assertThatThrownBy(() -> admin.removePeer(raft, new NodeId("typo")))
                     .hasMessageContaining("has no node typo");
         }

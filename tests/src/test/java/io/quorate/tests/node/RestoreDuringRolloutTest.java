@@ -62,8 +62,7 @@ class RestoreDuringRolloutTest {
         engine = Consensus.of(consensus);
         nodes = LocalCluster.embedded(
                 directory, node -> builds.getOrDefault(node, build).application(ownState));
-        nodes.start("n1");
-        nodes.start("n2");
+        nodes.startAll(2);
         admin = nodes.admin();
         admin.init(1);
         admin.typed().createShard(SHARD, VersionMarks.NAME, LossScenario.ids("n1 n2"), 2, engine);
@@ -73,8 +72,9 @@ class RestoreDuringRolloutTest {
     /** Leaves the marks {@code 12}. */
     private void startAndUpgrade(String consensus, boolean ownState) throws IOException {
         start(consensus, ownState, FIRST);
-        deploy(BOTH, "n1");
-        deploy(BOTH, "n2");
+        nodes.stopAll();
+        builds.putAll(Map.of("n1", BOTH, "n2", BOTH));
+        nodes.startAll(2);
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> admin.typed().surveyVersions(SHARD).silent().isEmpty());
         assertThat(admin.typed().upgradeShard(SHARD, OptionalInt.of(2), false).stillNeeded())

@@ -106,9 +106,7 @@ class RestoreTest {
     }
 
     private static void assertServes(LocalCluster nodes) throws IOException {
-        for (String node : MEMBERS) {
-            nodes.stop(node);
-        }
+        nodes.stopAll();
         nodes.startAll(MEMBERS);
         try (QuorateClient client = nodes.client()) {
             Committed own = (Committed) client.shard(SHARD).appendAndWait(Bytes.utf8("own"));

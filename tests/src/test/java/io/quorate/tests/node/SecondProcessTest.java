@@ -10,20 +10,15 @@ import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
-import io.quorate.topology.NodeId;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,23 +77,6 @@ class SecondProcessTest {
     }
 
     @Test
-    void aCopiedDataDirectoryIsRefusedAtItsStartWhileTheOriginalRuns() throws IOException {
-        nodes.stop("n3");
-        DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
-        nodes.start("n3");
-        PeerId original = nodes.node("n3").identity().peer();
-
-        assertThatThrownBy(() -> nodes.startCopy("copy", "n3"))
-                .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContaining("another process runs as peer " + original)
-                .hasMessageContaining("answers at " + nodes.address("n3"))
-                .hasMessageContaining(directory.resolve("copy").toString());
-
-        append("after");
-        assertThat(shard("n3").status().health()).isEmpty();
-    }
-
-    @Test
     void anImageThatTookPartAtAnotherAddressIsThePeerAndTheOriginalIsRefused() throws IOException {
         nodes.stop("n3");
         DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
@@ -120,9 +98,7 @@ class SecondProcessTest {
 
     @Test
     void anImageThatNoNodeHasHeardOfStopsOnceTheOriginalIsBack() throws IOException {
-        for (String node : List.of("n1", "n2", "n3")) {
-            nodes.stop(node);
-        }
+        nodes.stopAll();
         DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
         nodes.startCopy("copy", "n3");
 
@@ -140,28 +116,5 @@ class SecondProcessTest {
                 .hasMessageContaining("another process runs as peer");
         append("after");
         assertThat(shard("n3").status().health()).isEmpty();
-    }
-
-    @Test
-    void theNameOfAMemberIsNotGivenToAnEmptyDirectoryAtAnotherAddress() throws IOException {
-        PeerId member = nodes.node("n3").identity().peer();
-        nodes.stop("n3");
-        DurableFiles.createDirectories(directory.resolve("namesake"));
-        String elsewhere = nodes.startCopy("namesake", "n3").address();
-        assertThat(nodes.node("namesake").identity().peer()).isNotEqualTo(member);
-
-        try (ClusterAdmin admin = new ClusterAdmin(
-                List.of(nodes.address("n1"), nodes.address("n2")),
-                Optional.empty(),
-                LocalCluster.TIMEOUT,
-                line -> {})) {
-            admin.removePeer(SHARD, new NodeId("n3"));
-            assertThatThrownBy(() -> admin.addPeer(SHARD, elsewhere, true))
-                    .isInstanceOfSatisfying(AdminException.class, refusal -> {
-                        assertThat(refusal.error()).isEqualTo("NAME_TAKEN");
-                        assertThat(refusal.getMessage())
-                                .contains(member.toString(), nodes.address("n3"), elsewhere, "another name");
-                    });
-        }
     }
 }

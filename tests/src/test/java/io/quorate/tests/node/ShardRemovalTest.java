@@ -1,10 +1,12 @@
 package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.Replicas;
 import io.quorate.tests.cluster.SuiteEngine;
@@ -43,6 +45,13 @@ class ShardRemovalTest {
                 assertThat(admin.leader(SHARD).path("generation").asLong()).isEqualTo(2);
                 admin.removeShard(SHARD);
                 admin.removeShard(SHARD);
+
+                assertThatThrownBy(() -> admin.removeShard(new ShardId("nothing")))
+                        .isInstanceOfSatisfying(
+                                AdminException.class, e -> assertThat(e.error()).isEqualTo("UNKNOWN_SHARD"));
+                assertThatThrownBy(() -> admin.createShard(SHARD, "nonsense", List.of(), 3, SuiteEngine.consensus()))
+                        .isInstanceOf(AdminException.class)
+                        .hasMessageContainingAll("nonsense", "kv");
             }
         }
     }

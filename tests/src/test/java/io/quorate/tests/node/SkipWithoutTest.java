@@ -54,9 +54,10 @@ class SkipWithoutTest extends PoisonedShard {
             for (String node : List.of("n1", "n2", "n3")) {
                 awaitParkedAt(node, poison);
             }
+            assertRefused(admin, SHARD, poison, Set.of(new NodeId("n9"), THIRD), "n9 is no member");
+            List.of("n1", "n2", "n3").forEach(node -> awaitParkedAt(node, poison));
             nodes.stop("n3");
             assertRefused(admin, SHARD, poison, Set.of(), "n3.", "does not answer", "'--without n3'");
-            assertRefused(admin, SHARD, poison, Set.of(new NodeId("n9"), THIRD), "n9 is no member");
 
             admin.skipEntry(SHARD, poison, Set.of(THIRD));
             admin.skipEntry(SHARD, poison);

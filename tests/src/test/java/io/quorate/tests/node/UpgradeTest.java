@@ -145,29 +145,6 @@ class UpgradeTest {
         }
     }
 
-    @Test
-    void aNodeWithoutTheFeatureLevelOfTheClusterIsNotRegistered() throws IOException {
-        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new VersionedCounter(Build.NEW));
-                AdminClient client = new AdminClient(Optional.empty())) {
-            String address = nodes.start("n1").address();
-            try (ClusterAdmin admin = nodes.admin()) {
-                admin.init(1);
-            }
-            int level = VersionSupport.FEATURE_LEVELS.newest();
-            ObjectNode stranger = JsonNodeFactory.instance
-                    .objectNode()
-                    .put("peer", "n9.0000000000000009")
-                    .put("address", "127.0.0.1:9");
-            stranger.putObject("featureLevels").put("oldest", 2).put("newest", 3);
-            assertThatThrownBy(() -> client.call(address, "nodes.register", stranger, LocalCluster.TIMEOUT))
-                    .isInstanceOfSatisfying(AdminException.class, refusal -> {
-                        assertThat(refusal.error()).isEqualTo("FEATURE_LEVEL");
-                        assertThat(refusal.getMessage())
-                                .contains("n9 has feature levels 2 to 3, the cluster is at " + level);
-                    });
-        }
-    }
-
     /** A node that holds no copy of the metadata is part of the cluster, too. */
     @Test
     void theClusterIsRaisedOnceEveryNodeHasTheFeatureLevel() throws IOException {
@@ -217,7 +194,9 @@ class UpgradeTest {
                                 "nodes.register",
                                 registration.put("peer", "n8.0000000000000008"),
                                 LocalCluster.TIMEOUT))
-                        .hasMessageContaining("n8 has feature levels 1");
+                        .isInstanceOfSatisfying(AdminException.class, refusal -> assertThat(refusal.error())
+                                .isEqualTo("FEATURE_LEVEL"))
+                        .hasMessageContainingAll("n8 has feature levels 1", "the cluster is at " + featureLevel(admin));
             }
         } finally {
             stranger.shutdownNow();

@@ -47,8 +47,7 @@ class WrongIdentityTest {
     void foundOnTwo() throws IOException {
         nodes = LocalCluster.embedded(directory.resolve("a"), node -> new Ledger());
         others = LocalCluster.embedded(directory.resolve("b"), node -> new Ledger());
-        nodes.start("n1");
-        nodes.start("n2");
+        nodes.startAll(2);
         admin = nodes.admin();
         cluster = admin.init(1);
         admin.createShard(SHARD, Ledger.NAME, List.of(new NodeId("n1")), 1, SuiteEngine.consensus());
@@ -78,7 +77,8 @@ class WrongIdentityTest {
                 () -> admin.addPeer(SHARD, address, true),
                 first + " at " + nodes.address("n2"),
                 address,
-                "'quorate nodes remove n2'");
+                "'quorate nodes remove n2'",
+                "another name");
         nodes.stop("n2");
         assertRefused("NAME_TAKEN", () -> admin.addPeer(SHARD, address, true), first.toString());
         admin.removeNode(second);
@@ -130,7 +130,10 @@ class WrongIdentityTest {
 
         assertThatThrownBy(() -> others.start("n2"))
                 .isInstanceOf(DataDirectoryException.class)
-                .hasMessageContainingAll("another process runs as peer " + second, nodes.address("n2"));
+                .hasMessageContainingAll(
+                        "another process runs as peer " + second,
+                        "answers at " + nodes.address("n2"),
+                        others.data(2).toString());
         assertThat(nodes.node("n2").dismissal()).isEmpty();
     }
 

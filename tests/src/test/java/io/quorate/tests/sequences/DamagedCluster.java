@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 
 /** Three nodes whose files a test damages, with the keys that each shard has acknowledged. */
 final class DamagedCluster implements AutoCloseable {
@@ -66,6 +67,14 @@ final class DamagedCluster implements AutoCloseable {
             node.start();
             return node;
         }));
+    }
+
+    /** Stops the nodes side by side. */
+    void stopAll() {
+        CompletableFuture.allOf(nodes.stream()
+                        .map(node -> CompletableFuture.runAsync(node::stop, task -> new Thread(task).start()))
+                        .toArray(CompletableFuture<?>[]::new))
+                .join();
     }
 
     Reply attempt(String command) {
@@ -153,7 +162,7 @@ final class DamagedCluster implements AutoCloseable {
 
     @Override
     public void close() {
-        nodes.forEach(Machine::stop);
+        stopAll();
         Disk.delete(directory);
     }
 }

@@ -99,7 +99,7 @@ class LateDamageTest {
     void aNodeServesFirstAndThenFindsTheDamage() throws IOException {
         ENGINES.forEach(engine -> create(engine, engine));
         create("footer", "raft");
-        cluster.nodes.forEach(Machine::stop);
+        cluster.stopAll();
         ENGINES.forEach(shard -> Harm.FLIP.apply(file(shard, "blob")));
         byte[] table = Files.readAllBytes(file("footer", "sst"));
         table[table.length - 1] ^= 1;

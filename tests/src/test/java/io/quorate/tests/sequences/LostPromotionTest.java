@@ -29,7 +29,7 @@ class LostPromotionTest {
     private static void lose(DamagedCluster cluster, EntryKind kind) {
         cluster.run("verify sa");
         String group = cluster.descriptor("sa").groupId().toString();
-        cluster.nodes.forEach(Machine::stop);
+        cluster.stopAll();
         for (Machine node : cluster.nodes) {
             Path log = Disk.tree(node.directory.resolve("raft").resolve(group))
                     .filter(file -> file.getFileName().toString().matches("log_(inprogress_)?0.*"))
