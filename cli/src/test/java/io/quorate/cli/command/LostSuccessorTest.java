@@ -137,23 +137,6 @@ class LostSuccessorTest {
     }
 
     @Test
-    void theStepsThatStatusNamesLeadBackToAHealthyShardIfTheSuccessorIsLost() throws IOException {
-        nodes.stop("b");
-        assertRejoinIsRefused();
-
-        assertThat(nodes.attempt("status" + atA).out()).contains("successor is lost, run 'quorate standby promote'");
-        nodes.run("standby promote s --yes" + atA);
-        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        nodes.attempt("status --json" + atA).out())
-                .containsIgnoringWhitespaces("[\"slots\",\"drop\",\"s\",\"standby\"]"));
-        nodes.run("slots drop s standby --yes" + atA);
-
-        nodes.eventually("status" + atA);
-        assertHasAllWrites();
-        nodes.run("kv put s later acknowledged" + atA);
-    }
-
-    @Test
     void aRefusedRejoinSucceedsWithoutACopyOnceTheSuccessorIsBack() throws IOException {
         nodes.stop("b");
         assertRejoinIsRefused();
@@ -168,14 +151,20 @@ class LostSuccessorTest {
     }
 
     @Test
-    void anEmptyShardAtTheSuccessorsAddressProvesNothing() throws IOException {
+    void anEmptyShardProvesNothingAndARejoinWithoutASuccessorKeepsTheWholeShard() throws IOException {
         replaceSiteB();
         nodes.run("shards create s --replicas 1" + atB);
         for (int i = 0; i < 20; i++) {
             nodes.run("kv put s other" + i + " written" + atB);
         }
-
         assertRejoinIsRefused();
+
+        nodes.stop("b");
+        nodes.run(rejoin() + " --set-aside");
+
+        assertThat(saved).content().contains("unshipped");
+        assertThat(admin.typed().leader(SHARD).appliedLsn()).isZero();
+        assertAllWritesAreSetAside();
     }
 
     @Test
@@ -188,9 +177,11 @@ class LostSuccessorTest {
 
     @Test
     void whatASuccessorLostBeforeItWasPromotedAgainIsSaved() throws IOException {
+        nodes.stop("a"); // It would send the restored standby what that has lost.
         replaceSiteB();
         nodes.run("backup restore " + directory.resolve("backups") + atB);
         nodes.run("standby promote s --yes" + atB);
+        start("a");
 
         nodes.eventually(rejoin());
 
@@ -199,7 +190,7 @@ class LostSuccessorTest {
     }
 
     @Test
-    void aSuccessorThatIsLostAfterTheEntriesWereSavedStopsTheRemoval() throws IOException {
+    void aSuccessorThatIsLostAfterTheEntriesWereSavedStopsTheRemovalAndStatusLeadsBackToHealth() throws IOException {
         RejoinRequest request = prepare();
         StandbyRejoin rejoin = new StandbyRejoin(admin, request, Memo.inMemory(), warning -> {});
         NextStep.Act<?> removal = (NextStep.Act<?>) rejoin.next(0);
@@ -215,6 +206,21 @@ class LostSuccessorTest {
         assertThatThrownBy(() -> NodeModules.calls(admin).onMetadata(RejoinModule.BEGIN, late))
                 .hasMessageContaining("may be the last copy");
         assertHasAllWrites();
+
+        followTheStepsThatStatusNames();
+    }
+
+    private void followTheStepsThatStatusNames() {
+        assertThat(nodes.attempt("status" + atA).out()).contains("successor is lost, run 'quorate standby promote'");
+        nodes.run("standby promote s --yes" + atA);
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
+                        nodes.attempt("status --json" + atA).out())
+                .containsIgnoringWhitespaces("[\"slots\",\"drop\",\"s\",\"standby\"]"));
+        nodes.run("slots drop s standby --yes" + atA);
+
+        nodes.eventually("status" + atA);
+        assertHasAllWrites();
+        nodes.run("kv put s later acknowledged" + atA);
     }
 
     @Test
@@ -229,17 +235,6 @@ class LostSuccessorTest {
                 .notes();
 
         assertThat(notes).anyMatch(note -> note.contains("quorate salvage read"));
-        assertAllWritesAreSetAside();
-    }
-
-    @Test
-    void anOperatorRejoinsWithoutTheSuccessorByKeepingTheWholeShard() throws IOException {
-        nodes.stop("b");
-
-        nodes.run(rejoin() + " --set-aside");
-
-        assertThat(saved).content().contains("unshipped");
-        assertThat(admin.typed().leader(SHARD).appliedLsn()).isZero();
         assertAllWritesAreSetAside();
     }
 }

@@ -3,13 +3,10 @@ package io.quorate.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -19,8 +16,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** What an operator does about a node that is dead, and hears when there is nothing to do. */
 @Tag("integration")
 class NodesCommandTest {
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     @TempDir
     private static Path directory;
 
@@ -29,9 +24,7 @@ class NodesCommandTest {
     @BeforeAll
     static void foundACluster() throws IOException {
         nodes = LocalCluster.daemons(directory);
-        nodes.startAll(3);
-        assertThat(run("init").status()).isZero();
-        assertThat(run("shards create orders").status()).isZero();
+        nodes.init(3).run("shards create orders");
     }
 
     @AfterAll
@@ -39,21 +32,14 @@ class NodesCommandTest {
         nodes.close();
     }
 
-    private static CommandRun run(String command) {
-        List<String> args = new ArrayList<>(List.of(command.split(" ")));
-        args.addAll(List.of("--server", nodes.servers(3), "--timeout", "60s"));
-        return CommandRun.of(args.toArray(String[]::new));
-    }
-
     private static CommandRun run(ExitCode expected, String command) {
-        CommandRun run = run(command);
-        assertThat(run.status()).as(command + ": " + run).isEqualTo(expected.status());
-        return run;
+        return nodes.expect(expected, command + " --server " + nodes.servers(3));
     }
 
     private static JsonNode node(String name) throws IOException {
-        for (JsonNode node :
-                JSON.readTree(run(ExitCode.OK, "nodes list --json").out()).path("nodes")) {
+        for (JsonNode node : LocalCluster.ONE_OBJECT
+                .readTree(run(ExitCode.OK, "nodes list --json").out())
+                .path("nodes")) {
             if (node.path("node").asText().equals(name)) {
                 return node;
             }
@@ -72,7 +58,7 @@ class NodesCommandTest {
         assertThat(run(ExitCode.OK, "nodes list").out())
                 .contains("n1 ", "member of meta, orders", "does not answer; member of orders");
         assertThat(node("n4").path("problem").asText()).contains(nodes.address(4));
-        assertThat(run("status").status()).isNotZero();
+        assertThat(nodes.attempt("status").status()).isNotZero();
         assertThat(run(ExitCode.REFUSED, "nodes remove n4 --yes").err())
                 .contains("'quorate peers remove orders n4'", "[STILL_MEMBER]");
         assertThat(run(ExitCode.OK, "peers remove orders n4").err()).contains("was not deleted");
@@ -85,6 +71,7 @@ class NodesCommandTest {
         assertThat(run(ExitCode.OK, "nodes remove n4").err()).contains("was removed already");
 
         assertThat(run(ExitCode.OK, "nodes list").out()).contains("n3").doesNotContain("n4");
+        nodes.awaitHealthy();
         assertThat(run(ExitCode.OK, "status").out()).doesNotContain("n4", nodes.address(4));
         assertThat(run(ExitCode.NOT_FOUND, "nodes remove n77 --yes").err()).contains("no node n77", "n1, n2, n3");
     }

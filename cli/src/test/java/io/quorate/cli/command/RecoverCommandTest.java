@@ -107,9 +107,10 @@ class RecoverCommandTest {
                 new ObjectMapper().readTree(ok("salvage list --json").out()).findValuesAsText("id");
         assertThat(ofTheLostNode).isNotEmpty().allMatch(id -> id.contains("-n2-"));
         ofTheLostNode.forEach(id -> ok("salvage discard " + id + " --yes"));
-        assertThat(cluster.json(ExitCode.PARTLY, "status").path("findings").findValuesAsText("code"))
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
+                        cluster.json(ExitCode.PARTLY, "status").path("findings").findValuesAsText("code"))
                 .as("the file has one of its three copies")
-                .containsExactly("stripes_degraded");
+                .containsExactly("stripes_degraded"));
     }
 
     private CommandRun ok(String line) {

@@ -104,8 +104,8 @@ class SalvageTest {
         nodes.stop("n1");
         start(1);
 
-        List<String> ids = ids("");
-        assertThat(ids).hasSize(ENGINES.size());
+        List<String> ids =
+                await().atMost(LocalCluster.TIMEOUT).until(() -> ids(""), all -> all.size() == ENGINES.size());
         for (String id : ids.subList(1, 3)) {
             assertThat(read(id, "")).contains("checkpointed", "\"value\":\"logged\"", "\"outcome\":\"applied\"");
         }

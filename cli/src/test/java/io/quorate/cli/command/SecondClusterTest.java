@@ -37,11 +37,14 @@ class SecondClusterTest {
     private String atOthers;
 
     @BeforeEach
-    void growAndWipe() throws IOException {
+    void createNodes() {
         nodes = LocalCluster.daemons(directory, "drain: 1ms\n");
         lists = "drain: 1ms\nbootstrap: {peers: ['" + nodes.address(1) + "'], shards: [{name: s}]}\n";
         atFirst = " --server " + nodes.address(1);
         atOthers = " --server " + nodes.address(2) + "," + nodes.address(3);
+    }
+
+    private void growAndWipe() throws IOException {
         nodes.start(1, lists).node().awaitFormed(LocalCluster.TIMEOUT);
         CommandRun.run("kv put s old kept" + atFirst);
         for (int node = 2; node <= 3; node++) {
@@ -50,6 +53,7 @@ class SecondClusterTest {
             CommandRun.run("peers add s " + nodes.address(node) + atFirst);
         }
         nodes.stop(1);
+        nodes.stopAll();
         DurableFiles.deleteTree(directory.resolve("n1"));
     }
 
@@ -60,7 +64,7 @@ class SecondClusterTest {
 
     @Test
     void aSecondClusterStopsAtFirstContactKeepsItsWritesAndReturnsByRepair() throws IOException {
-        nodes.stopAll();
+        growAndWipe();
         RunningNode second = nodes.start(1, lists);
         second.node().awaitFormed(LocalCluster.TIMEOUT);
         CommandRun.run("kv put s stray acknowledged" + atFirst);
@@ -78,7 +82,9 @@ class SecondClusterTest {
                 .doesNotContain("\"init\"");
         CommandRun.run("repair" + atOthers);
         assertThat(CommandRun.run("kv get s old" + atFirst).out()).contains("kept");
-        assertThat(CommandRun.of(("status --json" + atOthers).split(" ")).out()).contains("replica_set_aside");
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
+                        nodes.attempt("status --json" + atOthers).out())
+                .contains("replica_set_aside"));
 
         String id = new SetAsideDirectory(directory.resolve("n1")).ids().get(0);
         CommandRun.run("salvage read " + id + " --save " + directory.resolve("saved") + atOthers);
@@ -87,7 +93,6 @@ class SecondClusterTest {
 
     @Test
     void aClusterThatAnOperatorCreatesAtTheAddressIsLeftAlone() throws IOException {
-        nodes.stopAll();
         RunningNode other = nodes.start(1);
         CommandRun.run("init --voters 1" + atFirst);
         nodes.stop(1);
