@@ -34,7 +34,6 @@ import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedEntries;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -54,67 +53,66 @@ class LateChangesTest {
     @TempDir
     private Path directory;
 
+    private LocalCluster nodes;
     private String node;
 
     @Test
     void aLateChangeIsRefusedOrReported() throws IOException {
-        try (LocalCluster nodes = LocalCluster.daemons(directory);
-                ClusterAdmin admin = ClusterAdmin.of(nodes.address(1))) {
-            nodes.start(1);
+        try (LocalCluster cluster = LocalCluster.daemons(directory);
+                ClusterAdmin admin = ClusterAdmin.of(cluster.address(1))) {
+            nodes = cluster.init(1);
             node = nodes.address(1);
-            run("init");
-            String topology = "{shards: {orders: {voters: 1}}, routes: {r: {hash: [orders]}}}";
-            run("topology apply " + Files.writeString(directory.resolve("topology.yaml"), topology) + " --yes");
-            run("kv put r first 1");
+            nodes.apply("{shards: {orders: {voters: 1}}, routes: {r: {hash: [orders]}}}");
+            nodes.run("kv put r first 1");
 
-            checkAbortedSplit(nodes, admin);
+            checkAbortedSplit(admin);
             checkAbortedSwitchover(admin);
             checkShardWithoutTickets(admin);
         }
     }
 
-    private void checkAbortedSplit(LocalCluster nodes, ClusterAdmin admin) throws IOException {
+    private void checkAbortedSplit(ClusterAdmin admin) throws IOException {
         ClusterCalls calls = NodeModules.calls(admin);
         HandOverOps.Demotion demotion = demotionOfOrders(calls);
         killBeforeDemotion(progress -> new ShardSplit(admin, ORDERS, progress)
                 .run(new ShardSplit.Request(List.of(), Optional.empty(), Optional.empty(), TIMEOUT)));
         HandOverPlan plan =
                 calls.onMetadata(HandOverOps.PLAN, new LogOps.Of(ORDERS)).plan().orElseThrow();
-        run("shards split orders --abort");
+        nodes.run("shards split orders --abort");
         nodes.stop(1);
         nodes.start(1);
-        awaitHealthy();
+        nodes.awaitHealthy();
 
         assertChanged(() -> calls.onLeader(HandOverOps.DEMOTE, demotion));
         ShardOps.Create half = ShardOps.Create.of(new ShardId("orders-a"), "kv", true, List.of(), 1, Consensus.RAFT);
         assertChanged(() -> calls.onMetadata(ShardOps.CREATE, half.asHalfOf(plan)));
-        run("kv put orders second 2");
+        nodes.run("kv put orders second 2");
     }
 
     private void checkAbortedSwitchover(ClusterAdmin admin) {
-        run("standby create spare --replicas 1");
-        run("standby attach orders " + node + " --as spare");
+        nodes.run("standby create spare --replicas 1");
+        nodes.run("standby attach orders " + node + " --as spare");
         ClusterCalls calls = NodeModules.calls(admin);
         HandOverOps.Demotion demotion = demotionOfOrders(calls);
         killBeforeDemotion(progress -> new StandbySwitchover(admin, admin, ORDERS, progress)
                 .run(new StandbySwitchover.Request("standby", List.of(), true, TIMEOUT)));
-        run("standby switchover orders " + node + " --abort");
+        nodes.run("standby switchover orders " + node + " --abort");
 
         assertChanged(() -> calls.onLeader(HandOverOps.DEMOTE, demotion));
-        run("kv put orders third 3");
+        nodes.run("kv put orders third 3");
     }
 
     private void checkShardWithoutTickets(ClusterAdmin admin) throws IOException {
         createAtLevelNine(admin, new ShardId("old"));
-        awaitHealthy();
+        nodes.awaitHealthy();
 
-        run("standby demote old --yes");
+        nodes.run("standby demote old --yes");
 
         CommandRun status = CommandRun.of("status", "--server", node);
         assertThat(status.out()).contains("shard old: it was demoted", "quorate standby promote");
         assertThat(status.status()).isEqualTo(ExitCode.PARTLY.status());
-        run("standby promote old --yes");
-        awaitHealthy();
+        nodes.run("standby promote old --yes");
+        nodes.awaitHealthy();
     }
 
     /** A restore would raise the level, and a promotion does not. */
@@ -134,14 +132,6 @@ class LateChangesTest {
                 new ShardRestore(admin, archive, place.toString(), new Until(only, Long.MAX_VALUE), (lsn, bytes) -> {});
         restore.load(restore.reserve(shard, List.of(), 1, Consensus.RAFT));
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> admin.typed().promoteStandby(shard) != null);
-    }
-
-    private void run(String line) {
-        CommandRun.run(line + " --server " + node);
-    }
-
-    private void awaitHealthy() {
-        await().atMost(TIMEOUT).untilAsserted(() -> run("status"));
     }
 
     private static void killBeforeDemotion(Consumer<Consumer<String>> command) {

@@ -41,7 +41,9 @@ import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,19 +56,21 @@ class LocalPortTest {
     private static final ShardId SHARD = new ShardId("s");
     private static final LogOps.Snapshot UNKNOWN_COPY = new LogOps.Snapshot(1);
 
-    private final String address = "127.0.0.1:" + FreePorts.pick(1).get(0);
+    private static final String ADDRESS = "127.0.0.1:" + FreePorts.pick(1).get(0);
     /** The admin operations that were called over the network. */
-    private final Set<String> received = ConcurrentHashMap.newKeySet();
+    private static final Set<String> RECEIVED = ConcurrentHashMap.newKeySet();
 
-    private final AtomicLong shippedBytes = new AtomicLong();
+    private static final AtomicLong SHIPPED_BYTES = new AtomicLong();
 
     @TempDir
-    private Path directory;
+    private static Path directory;
 
-    private QuorateNode node;
+    private static QuorateNode node;
+    private static ModuleContext module;
+
     private ClusterAdmin admin;
 
-    private final class Observer implements ServerInterceptor {
+    private static final class Observer implements ServerInterceptor {
         @Override
         public <Q, A> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
@@ -75,10 +79,10 @@ class LocalPortTest {
                 @Override
                 public void onMessage(Q message) {
                     if (QuorateMethods.ADMIN_SERVICE.equals(service)) {
-                        received.add(AdminCall.decode(((WireMessage) message).joined())
+                        RECEIVED.add(AdminCall.decode(((WireMessage) message).joined())
                                 .operation());
                     } else if (QuorateMethods.SHIP_SERVICE.equals(service)) {
-                        shippedBytes.addAndGet(((WireMessage) message).length());
+                        SHIPPED_BYTES.addAndGet(((WireMessage) message).length());
                     }
                     super.onMessage(message);
                 }
@@ -86,26 +90,24 @@ class LocalPortTest {
         }
     }
 
-    private final class AdminModule implements NodeModule {
+    private static final class AdminModule implements NodeModule {
         @Override
         public void start(ModuleContext context) {
-            admin = NodeModules.admin(context, TIMEOUT, line -> {});
+            module = context;
         }
 
         @Override
-        public void stop() {
-            admin.close();
-        }
+        public void stop() {}
     }
 
     private static AccessPolicy policy(AccessRole own) {
         return AccessPolicy.builder().certificate("n1", own).build();
     }
 
-    @BeforeEach
-    void start() throws Exception {
-        NodeBuilder builder = QuorateNode.builder("n1", address, directory.resolve("n1"))
-                .bootstrap(List.of(address))
+    @BeforeAll
+    static void start() throws Exception {
+        NodeBuilder builder = QuorateNode.builder("n1", ADDRESS, directory.resolve("n1"))
+                .bootstrap(List.of(ADDRESS))
                 .initialShard(SHARD.value(), "kv")
                 .tls(TrialCredentials.make(directory.resolve("tls"), "n1").certificate("n1"))
                 .access(policy(AccessRole.NODE));
@@ -115,9 +117,21 @@ class LocalPortTest {
         NodeModules.attach(node, new AdminModule());
     }
 
-    @AfterEach
-    void stop() throws IOException {
+    @AfterAll
+    static void stop() throws IOException {
         node.close();
+    }
+
+    @BeforeEach
+    void openAdmin() {
+        RECEIVED.clear();
+        admin = NodeModules.admin(module, TIMEOUT, line -> {});
+    }
+
+    @AfterEach
+    void closeAdminAndRestoreTheRole() {
+        admin.close();
+        node.access().update(policy(AccessRole.NODE));
     }
 
     private static Bytes value(int row) {
@@ -136,48 +150,48 @@ class LocalPortTest {
         admin.removeShard(SHARD);
         backups.restore(admin, Optional.empty(), new RestoreOptions(List.of(SHARD), true, false, false));
 
-        assertThat(received).contains(BackupOps.BEGIN.name()).doesNotContain(BackupOps.READ.name());
+        assertThat(RECEIVED).contains(BackupOps.BEGIN.name()).doesNotContain(BackupOps.READ.name());
         KvClient after = KvClient.of(node.client().shard(SHARD));
         await().atMost(TIMEOUT).ignoreExceptions().untilAsserted(() -> IntStream.range(0, 50)
                 .forEach(row -> assertThat(after.get(Bytes.utf8("k" + row)).map(KvEntry::value))
                         .contains(value(row))));
-        assertThat(shippedBytes).hasValueLessThan(value(0).length());
+        assertThat(SHIPPED_BYTES).hasValueLessThan(value(0).length());
     }
 
     @Test
     void aLocalCallFailsWithTheErrorOfItsOperation() {
         assertThat(errorOfRead()).isEqualTo("FAILED");
-        assertThat(received).doesNotContain(BackupOps.READ.name());
+        assertThat(RECEIVED).doesNotContain(BackupOps.READ.name());
     }
 
     @Test
     void aNodeThatHasLostItsRoleIsRefused() {
         node.access().update(policy(AccessRole.READER));
 
-        assertThat(NodeModules.calls(admin).localPort(address)).isEmpty();
+        assertThat(NodeModules.calls(admin).localPort(ADDRESS)).isEmpty();
         assertThat(errorOfRead()).isEqualTo("PERMISSION_DENIED");
     }
 
     @Test
     void anotherAddressAnInterruptedCallerAndAClosedAdminHaveNoLocalPort() {
         ClusterCalls calls = NodeModules.calls(admin);
-        assertThat(calls.localPort(address)).isPresent();
+        assertThat(calls.localPort(ADDRESS)).isPresent();
         assertThat(calls.localPort("127.0.0.1:1")).isEmpty();
 
         Thread.currentThread().interrupt();
         try {
-            assertThat(calls.localPort(address)).isEmpty();
+            assertThat(calls.localPort(ADDRESS)).isEmpty();
         } finally {
             Thread.interrupted();
         }
 
         admin.close();
-        assertThat(calls.localPort(address)).isEmpty();
+        assertThat(calls.localPort(ADDRESS)).isEmpty();
     }
 
     private String errorOfRead() {
         return catchThrowableOfType(AdminException.class, () -> NodeModules.calls(admin)
-                        .fetch(address, BackupOps.READ, UNKNOWN_COPY))
+                        .fetch(ADDRESS, BackupOps.READ, UNKNOWN_COPY))
                 .error();
     }
 }

@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -35,8 +34,7 @@ class LogAppendInputTest {
     @BeforeAll
     static void foundACluster() throws IOException {
         nodes = LocalCluster.daemons(directory, "limits:\n  entrySize: 4KiB\n  queueEntries: 16\n");
-        nodes.start(1);
-        assertThat(run("init").status()).isZero();
+        nodes.init(1);
     }
 
     @AfterAll
@@ -49,29 +47,20 @@ class LogAppendInputTest {
         System.setIn(before);
     }
 
-    private static CommandRun run(String... args) {
-        List<String> all = new ArrayList<>(List.of(args));
-        all.addAll(List.of("--server", nodes.address(1), "--timeout", "60s"));
-        return CommandRun.of(all.toArray(String[]::new));
-    }
-
     private static CommandRun append(String shard, byte[] input, String... options) {
-        assertThat(run("shards", "create", shard, "--application", "log").status())
-                .isZero();
+        nodes.run("shards create " + shard + " --application log");
         return resume(shard, input, options);
     }
 
     private static List<String> entries(String shard) throws IOException {
         return LocalCluster.ONE_OBJECT
-                .readTree(run("log", "tail", shard, "--json").out())
+                .readTree(nodes.run("log tail " + shard + " --json"))
                 .findValuesAsText("entry");
     }
 
     private static CommandRun resume(String shard, byte[] input, String... options) {
         System.setIn(new ByteArrayInputStream(input));
-        List<String> args = new ArrayList<>(List.of("log", "append", shard, "--input", "-"));
-        args.addAll(List.of(options));
-        return run(args.toArray(String[]::new));
+        return nodes.command(("log append " + shard + " --input - " + String.join(" ", options)).split(" "));
     }
 
     private static byte[] framed(byte[]... entries) throws IOException {
@@ -93,8 +82,7 @@ class LogAppendInputTest {
         CommandRun run = append("lines", utf8("one\ntwo\n\nthree without an end"), "--json");
         assertThat(run.status()).as(run.toString()).isZero();
         assertThat(run.out()).contains("\"appended\":4");
-        assertThat(run("log", "tail", "lines", "--json").out())
-                .containsSubsequence("one", "two", "three without an end");
+        assertThat(nodes.run("log tail lines --json")).containsSubsequence("one", "two", "three without an end");
     }
 
     @Test
@@ -129,7 +117,7 @@ class LogAppendInputTest {
         assertThat(entries("latin")).containsExactly("one");
 
         assertThat(append("raw", input, "--raw").status()).isZero();
-        assertThat(run("log", "tail", "raw", "--json").out()).contains("\"one\\r\"", "\"entryBase64\":\"Z3L8bg0=\"");
+        assertThat(nodes.run("log tail raw --json")).contains("\"one\\r\"", "\"entryBase64\":\"Z3L8bg0=\"");
         assertThat(resume("raw", input, "--raw", "--framed").status()).isEqualTo(ExitCode.USAGE.status());
     }
 
@@ -138,7 +126,7 @@ class LogAppendInputTest {
         CommandRun run = append("frames", framed(utf8("two\nlines"), utf8("last")), "--framed", "--json");
         assertThat(run.status()).as(run.toString()).isZero();
         assertThat(run.out()).contains("\"appended\":2");
-        assertThat(run("log", "tail", "frames", "--json").out()).contains("two\\nlines", "last");
+        assertThat(nodes.run("log tail frames --json")).contains("two\\nlines", "last");
     }
 
     @Test
@@ -148,6 +136,6 @@ class LogAppendInputTest {
         CommandRun run = append("cut", cut, "--framed");
         assertThat(run.status()).as(run.toString()).isEqualTo(ExitCode.USAGE.status());
         assertThat(run.err()).contains("--input -", "1 ");
-        assertThat(run("log", "tail", "cut", "--json").out()).contains("whole").doesNotContain("cut short");
+        assertThat(nodes.run("log tail cut --json")).contains("whole").doesNotContain("cut short");
     }
 }

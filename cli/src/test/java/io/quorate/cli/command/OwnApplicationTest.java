@@ -34,17 +34,13 @@ class OwnApplicationTest {
         new SampleJars(directory).providing(directory.resolve("notes.jar"), "Notes");
         cluster = LocalCluster.withShards(directory, WITHOUT_JAR + "applications: [notes.jar]\n");
         cluster.start(4, WITHOUT_JAR);
-        run("nodes add " + cluster.address(4));
-        run("shards create memo --application notes --nodes n1,n2,n3");
+        cluster.run("nodes add " + cluster.address(4));
+        cluster.run("shards create memo --application notes --nodes n1,n2,n3");
     }
 
     @AfterAll
     static void stop() throws IOException {
         cluster.close();
-    }
-
-    private static String run(String command) {
-        return CommandRun.run(command + " --server " + cluster.servers(3)).out().strip();
     }
 
     private static void assertFails(ExitCode code, String message, String command) throws IOException {
@@ -53,13 +49,14 @@ class OwnApplicationTest {
 
     @Test
     void bytesReachTheApplicationUnchanged() throws IOException {
-        assertThat(run("app append memo hello")).isEqualTo("hello");
-        assertThat(run("app query memo last --read-from secondary")).isEqualTo("hello");
-        assertThat(run("app append memo 00ff --encoding hex")).isEqualTo("00ff");
-        assertThat(run("app query memo last --json")).contains("valueBase64", "AP8=");
+        assertThat(cluster.run("app append memo hello")).isEqualTo("hello");
+        assertThat(cluster.run("app query memo last --read-from secondary")).isEqualTo("hello");
+        assertThat(cluster.run("app append memo 00ff --encoding hex")).isEqualTo("00ff");
+        assertThat(cluster.run("app query memo last --json")).contains("valueBase64", "AP8=");
 
         Path file = Files.write(directory.resolve("command"), new byte[] {-1, '\r', '\n'});
-        assertThat(run("app append memo --encoding hex --input " + file)).isEqualTo("ff0d0a");
+        assertThat(cluster.run("app append memo --encoding hex --input " + file))
+                .isEqualTo("ff0d0a");
     }
 
     @Test
@@ -79,20 +76,20 @@ class OwnApplicationTest {
 
         assertFails(ExitCode.REFUSED, "node n4 cannot run shard partial", create);
         assertFails(ExitCode.REFUSED, "no application 'notes'", create);
-        assertThat(run("shards list")).doesNotContain("partial");
+        assertThat(cluster.run("shards list")).doesNotContain("partial");
     }
 
     @Test
     void aNodeThatLacksTheApplicationDoesNotBecomeAMember() throws IOException {
         // The command registers the node first, so it cannot promise that nothing has changed.
         assertFails(ExitCode.FAILED, "no application 'notes'", "peers add memo " + cluster.address(4));
-        assertThat(run("peers list memo") + run("shards list")).doesNotContain("n4");
+        assertThat(cluster.run("peers list memo") + cluster.run("shards list")).doesNotContain("n4");
     }
 
     @Test
     void aNodeDoesNotStartWithoutTheJarAndKeepsItsData() throws IOException {
-        run("shards create single --application notes --nodes n3");
-        run("app append single kept");
+        cluster.run("shards create single --application notes --nodes n3");
+        cluster.run("app append single kept");
         cluster.stop(3);
         try {
             assertThatThrownBy(() -> cluster.start(3, WITHOUT_JAR))
@@ -102,13 +99,13 @@ class OwnApplicationTest {
         } finally {
             cluster.start(3);
         }
-        assertThat(run("app query single last")).isEqualTo("kept");
+        assertThat(cluster.run("app query single last")).isEqualTo("kept");
     }
 
     @Test
     void commandsVerifyAndRestoreAnArchiveWithoutTheJar() throws IOException {
         Path archive = directory.resolve("archive");
-        run("archive start memo " + archive + " --flush 1s");
+        cluster.run("archive start memo " + archive + " --flush 1s");
         long lsn = cluster.json(ExitCode.OK, "app", "append", "memo", "archived")
                 .path("lsn")
                 .asLong();
@@ -117,12 +114,12 @@ class OwnApplicationTest {
                                 .at("/slots/0/confirmed")
                                 .asLong()
                         >= lsn);
-        run("archive stop memo --yes");
+        cluster.run("archive stop memo --yes");
 
         CommandRun.run("archive verify " + archive);
-        run("restore again --nodes n1 --archive " + archive);
+        cluster.run("restore again --nodes n1 --archive " + archive);
 
-        assertThat(run("app query again last")).isEqualTo("archived");
+        assertThat(cluster.run("app query again last")).isEqualTo("archived");
     }
 
     @Test

@@ -6,7 +6,6 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -31,22 +30,20 @@ class PaxosCommandsTest {
     void restoredAndSplitShardsKeepTheirEngineAndEveryWriteAcrossARestart() throws IOException {
         try (LocalCluster cluster = LocalCluster.daemons(directory)) {
             nodes = cluster;
-            startAll();
-            run("init");
-            apply("{shards: {whole: {voters: 3, consensus: paxos}}, routes: {users: {ranges: [{shard: whole}]}}}");
-            run("kv put users alice 1");
-            run("snapshot take whole");
+            nodes.init(NODES);
+            nodes.apply(
+                    "{shards: {whole: {voters: 3, consensus: paxos}}, routes: {users: {ranges: [{shard: whole}]}}}");
+            nodes.run("kv put users alice 1");
+            nodes.run("snapshot take whole");
 
             restore();
             split();
 
             assertAllWritesArePresent();
-            for (int node = 1; node <= NODES; node++) {
-                nodes.stop(node);
-            }
-            startAll();
+            nodes.stopAll();
+            nodes.startAll(NODES);
             assertAllWritesArePresent();
-            assertThat(run("topology show"))
+            assertThat(nodes.run("topology show"))
                     .containsPattern("restored:(\\n    .*)*\\n    consensus: paxos")
                     .containsPattern("low:(\\n    .*)*\\n    consensus: paxos")
                     .containsPattern("high:(\\n    .*)*\\n    coding: 2");
@@ -55,38 +52,39 @@ class PaxosCommandsTest {
 
     private void restore() throws IOException {
         Path archive = directory.resolve("archive");
-        run("archive start whole " + archive + " --flush 1s");
-        long wanted = json(run("kv put users bob early --json")).path("lsn").asLong();
-        run("kv put users bob late");
+        nodes.run("archive start whole " + archive + " --flush 1s");
+        long wanted =
+                json(nodes.run("kv put users bob early --json")).path("lsn").asLong();
+        nodes.run("kv put users bob late");
         await("both writes are archived").atMost(TwoClusters.PATIENCE).untilAsserted(() -> {
             JsonNode listed =
                     json(CommandRun.run("archive list " + archive + " --json").out());
             assertThat(listed.path("end").asLong()).isGreaterThan(wanted);
         });
-        run("restore restored --consensus paxos --archive " + archive + " --to-lsn " + wanted);
-        run("kv put restored carol 3");
+        nodes.run("restore restored --consensus paxos --archive " + archive + " --to-lsn " + wanted);
+        nodes.run("kv put restored carol 3");
     }
 
-    private void split() throws IOException {
-        run("standby create low --consensus paxos");
-        run("standby create high --consensus paxos --coding 2");
-        HALVES.forEach(
-                half -> run("standby attach whole " + nodes.servers(NODES) + " --as " + half + " --name " + half));
+    private void split() {
+        nodes.run("standby create low --consensus paxos");
+        nodes.run("standby create high --consensus paxos --coding 2");
+        HALVES.forEach(half ->
+                nodes.run("standby attach whole " + nodes.servers(NODES) + " --as " + half + " --name " + half));
         awaitCopies();
-        run("kv put users zoe " + LARGE);
-        run("standby demote whole --yes");
+        nodes.run("kv put users zoe " + LARGE);
+        nodes.run("standby demote whole --yes");
         awaitCopies();
-        HALVES.forEach(half -> run("standby promote " + half + " --yes"));
-        apply("routes: {users: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}");
-        run("kv put users dave 4");
-        run("kv put users yann 5");
+        HALVES.forEach(half -> nodes.run("standby promote " + half + " --yes"));
+        nodes.apply("routes: {users: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}");
+        nodes.run("kv put users dave 4");
+        nodes.run("kv put users yann 5");
     }
 
     private void assertAllWritesArePresent() {
         assertThat(values("restored", "alice", "bob", "carol")).containsExactly("1", "early", "3");
         assertThat(values("users", "alice", "bob", "zoe")).containsExactly("1", "late", LARGE);
-        assertThat(run("kv get low dave")).isEqualTo("4");
-        assertThat(run("kv get high yann")).isEqualTo("5");
+        assertThat(nodes.run("kv get low dave")).isEqualTo("4");
+        assertThat(nodes.run("kv get high yann")).isEqualTo("5");
         CommandRun stale = CommandRun.of("kv", "put", "whole", "alice", "2", "--server", nodes.servers(NODES));
         assertThat(stale.status()).as("%s", stale).isNotZero();
         assertThat(stale.err()).containsIgnoringCase("standby");
@@ -95,29 +93,15 @@ class PaxosCommandsTest {
     /** Reads on followers, which must have the state, too. */
     private List<String> values(String shard, String... keys) {
         return List.of(keys).stream()
-                .map(key -> run("kv get " + shard + " " + key + " --read-from secondary"))
+                .map(key -> nodes.run("kv get " + shard + " " + key + " --read-from secondary"))
                 .toList();
-    }
-
-    private void startAll() throws IOException {
-        nodes.startAll(NODES);
     }
 
     private void awaitCopies() {
         await("both halves have everything").atMost(TwoClusters.PATIENCE).untilAsserted(() -> assertThat(
-                        run("standby list whole"))
+                        nodes.run("standby list whole"))
                 .containsPattern("(?m)^low .*, 0 entries behind")
                 .containsPattern("(?m)^high .*, 0 entries behind"));
-    }
-
-    private void apply(String topology) throws IOException {
-        run("topology apply --yes " + Files.writeString(directory.resolve("topology.yaml"), topology));
-    }
-
-    private String run(String command) {
-        return CommandRun.run(command + " --server " + nodes.servers(NODES))
-                .out()
-                .strip();
     }
 
     private static JsonNode json(String text) throws IOException {

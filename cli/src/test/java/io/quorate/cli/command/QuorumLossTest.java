@@ -32,15 +32,15 @@ class QuorumLossTest {
             assertThat(before).hasSize(3);
             String leader = leader(cluster);
             for (String live : List.of(leader, leader.equals("n1") ? "n2" : "n1")) {
-                cluster.assertFails(ExitCode.REFUSED, WHY, "peers", "remove", "orders", live);
+                assertThat(cluster.expect(ExitCode.REFUSED, "peers remove orders " + live)
+                                .err())
+                        .contains(WHY);
                 assertThat(members(cluster)).as("nothing changed").isEqualTo(before);
                 assertThat(leader(cluster)).as("nor was leadership moved").isEqualTo(leader);
             }
-            assertThat(cluster.command("kv", "put", "orders", "still", "served").status())
-                    .isZero();
+            cluster.run("kv put orders still served");
 
-            CommandRun dead = cluster.command("peers", "remove", "orders", "n3");
-            assertThat(dead.status()).as(dead.toString()).isZero();
+            cluster.run("peers remove orders n3");
             assertThat(members(cluster)).hasSize(2).noneMatch(peer -> peer.startsWith("n3."));
             cluster.assertFails(
                     ExitCode.NOT_FOUND, "n3 is no member of shard orders", "leader", "transfer", "orders", "n3");

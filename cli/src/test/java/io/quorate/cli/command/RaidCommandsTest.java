@@ -72,12 +72,6 @@ class RaidCommandsTest {
         cluster.assertFails(code, message, ("raid " + command).split(" "));
     }
 
-    private static String done(String command) {
-        CommandRun run = cluster.command(command.split(" "));
-        assertThat(run.status()).as("%s: %s", command, run).isZero();
-        return run.out();
-    }
-
     private static void refused(String message, String command) throws IOException {
         cluster.assertFails(ExitCode.REFUSED, message, command.split(" "));
     }
@@ -109,13 +103,11 @@ class RaidCommandsTest {
     @Test
     @Order(1)
     void votersAndNodesThatAreTooFewForARedundancyAreSaid() throws IOException {
-        CommandRun run = cluster.command(("raid put orders wide " + input + " --redundancy raid1:3").split(" "));
-        assertThat(run.status()).as(run.toString()).isZero();
+        CommandRun run = cluster.expect(ExitCode.OK, "raid put orders wide " + input + " --redundancy raid1:3");
         assertThat(run.err())
                 .contains("warning: raid1:3 survives the loss of 2, shard orders's voters of 1: 5 voters are needed")
                 .contains("the metadata shard's voters of 1");
-        run = cluster.command(("raid put orders wide " + input + " --replace --redundancy raid5:2+1").split(" "));
-        assertThat(run.status()).as(run.toString()).isZero();
+        run = cluster.expect(ExitCode.OK, "raid put orders wide " + input + " --replace --redundancy raid5:2+1");
         assertThat(run.err()).doesNotContain("warning");
         json(ExitCode.OK, "delete orders wide --yes");
         json(ExitCode.OK, "collect orders");
@@ -179,7 +171,9 @@ class RaidCommandsTest {
         assertThat(cluster.command("nodes", "add", cluster.address(4)).out()).startsWith("node n4 at ");
         JsonNode rebuilt = json(ExitCode.OK, "rebuild orders --without n3 --max-rate 100MiB");
         assertThat(rebuilt.path("places").asInt()).isEqualTo(1);
-        assertThat(done("raid rebuild orders")).as("n3 holds nothing now").contains("nothing is lost");
+        assertThat(cluster.run("raid rebuild orders"))
+                .as("n3 holds nothing now")
+                .contains("nothing is lost");
         assertThat(json(ExitCode.OK, "locate orders a/b").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n4");
         assertReadable();
@@ -187,10 +181,9 @@ class RaidCommandsTest {
         assertThat(json(ExitCode.OK, "collect orders").path("freedBytes").asLong())
                 .as("what n3 had is of no use any more")
                 .isGreaterThan(1_500_000);
-        CommandRun slow = cluster.command("raid rebuild orders --without n2 --max-rate 500KiB".split(" "));
-        assertThat(slow.status()).as("%s", slow).isZero();
+        CommandRun slow = cluster.expect(ExitCode.OK, "raid rebuild orders --without n2 --max-rate 500KiB");
         assertThat(slow.err()).containsPattern(" of 1\\.\\d+ MiB, \\d+ s left; at a/b");
-        done("standby create copy --nodes n1"); // which is asked for its chunks, too
+        cluster.run("standby create copy --nodes n1"); // which is asked for its chunks, too
         cluster.assertFails(
                 ExitCode.REFUSED, "holds chunks of striped files of orders", "nodes", "remove", "n4", "--yes");
     }
@@ -245,8 +238,7 @@ class RaidCommandsTest {
             String typed = line.substring("./quorate ".length())
                     .replace("backup.tar", input.toString())
                     .replace("restored.tar", output.toString());
-            CommandRun run = cluster.command(typed.split(" +"));
-            assertThat(run.status()).as(line + ": " + run).isZero();
+            cluster.run(typed);
         }
         assertThat(output).hasSameBinaryContentAs(input);
     }
@@ -255,14 +247,14 @@ class RaidCommandsTest {
     @Order(7)
     void aPolicyForMoreNodesThanThereAreIsRefused() throws IOException {
         refused("raid5:4+1 needs 5 nodes, and the cluster has 4", "raid tier events --redundancy raid5:4+1");
-        done("raid tier events --redundancy raid5:3+1");
+        cluster.run("raid tier events --redundancy raid5:3+1");
     }
 
     @Test
     @Order(7)
     void aTopologyChangesNothingOfAPolicyButItsRedundancy() throws IOException {
-        done("raid tier events --redundancy raid1:2 --copies 1GiB --chunk 64KiB");
-        done(applying("shards: {events: {voters: 3, redundancy: 'raid5:2+1'}}"));
+        cluster.run("raid tier events --redundancy raid1:2 --copies 1GiB --chunk 64KiB");
+        cluster.run(applying("shards: {events: {voters: 3, redundancy: 'raid5:2+1'}}"));
         try (ClusterAdmin admin = ClusterAdmin.of(cluster.address(1));
                 ClusterObjects objects = admin.objects(new ShardId("events"))) {
             assertThat(objects.store().survey().objects().tiering())
@@ -273,11 +265,11 @@ class RaidCommandsTest {
     @Test
     @Order(7)
     void aTopologyFromBeforeAPolicyDoesNotUndoIt() throws IOException {
-        done("raid tier events --redundancy raid1:3");
+        cluster.run("raid tier events --redundancy raid1:3");
         String stale = await().atMost(TwoClusters.PATIENCE)
-                .until(() -> done("topology show"), shown -> shown.contains("redundancy: raid1:3"));
+                .until(() -> cluster.run("topology show"), shown -> shown.contains("redundancy: raid1:3"));
         assertThat(stale).contains("# raid1:3 survives the loss of 2, the metadata shard's voters of 1");
-        done("raid tier events --off");
+        cluster.run("raid tier events --off");
         refused("has changed since the file was made", applying(stale));
     }
 
@@ -287,34 +279,34 @@ class RaidCommandsTest {
         json(ExitCode.OK, "put events kept " + input + " --redundancy raid1:2");
         refused("kept. Save them ('quorate raid get'), delete them", "standby demote events --yes");
         json(ExitCode.OK, "delete events kept --yes");
-        done("standby demote events --yes");
+        cluster.run("standby demote events --yes");
     }
 
     @Test
     @Order(9)
     void aPrimaryWhosePlaceWasTakenKeepsItsFilesUntilTheyAreGivenUp() throws IOException {
         String here = cluster.address(1);
-        done(applying("{shards: {old: {voters: [n1]}}, routes: {keys: {hash: [old]}}}"));
+        cluster.run(applying("{shards: {old: {voters: [n1]}}, routes: {keys: {hash: [old]}}}"));
         json(ExitCode.OK, "put old kept " + input + " --redundancy raid1:2");
-        done("standby attach old " + here + " --as copy");
+        cluster.run("standby attach old " + here + " --as copy");
         TwoClusters.awaitAll("standby list old --server " + here);
-        done("standby promote copy --yes");
+        cluster.run("standby promote copy --yes");
         await("it has heard of its successor")
                 .atMost(TwoClusters.PATIENCE)
                 .until(() ->
                         cluster.replicas("old").get(0).shipping().standing().standby());
 
         refused("kept. Save them", applying("routes: {keys: {hash: [copy]}}"));
-        done("standby attach copy " + here + " --as old");
+        cluster.run("standby attach copy " + here + " --as old");
         await().atMost(TwoClusters.PATIENCE)
-                .until(() -> done("standby list copy").contains("kept. Save them"));
+                .until(() -> cluster.run("standby list copy").contains("kept. Save them"));
         String rejoin = "standby rejoin old --yes --save " + directory.resolve("entries");
         refused("kept. Save them", rejoin);
         Files.delete(output);
         json(ExitCode.OK, "get old kept --save " + output);
         assertThat(output).hasSameBinaryContentAs(input);
 
-        done(rejoin + " --drop-files");
+        cluster.run(rejoin + " --drop-files");
         fails(ExitCode.NOT_FOUND, "no striped file", "get old kept --save " + output);
     }
 
@@ -323,7 +315,7 @@ class RaidCommandsTest {
         byte[] value = new byte[200_000];
         for (int key = 0; key < 8; key++) {
             new Random(key).nextBytes(value);
-            done("kv put orders k" + key + " " + HexFormat.of().formatHex(value));
+            cluster.run("kv put orders k" + key + " " + HexFormat.of().formatHex(value));
         }
     }
 
@@ -354,7 +346,7 @@ class RaidCommandsTest {
                 ClusterObjects objects = admin.objects(new ShardId("copy"));
                 ShardSnapshot state = new ShardSnapshot(admin, new ShardId("orders"))) {
             boolean first = leader("orders").status().self().node().value().equals("n1");
-            done("leader transfer orders " + (first ? "n2" : "n1"));
+            cluster.run("leader transfer orders " + (first ? "n2" : "n1"));
             awaitNoSnapshotUnderWay();
             NewObject wanted = new NewObject("h", new StripeForm(Redundancy.parse("raid1:2"), 4096), Optional.empty());
             assertThatThrownBy(() -> objects.store().write(wanted, state)).hasMessageContaining("broke off");
@@ -366,12 +358,12 @@ class RaidCommandsTest {
     @Test
     @Order(11)
     void aSpareGetsNothingButWhatAnotherNodeGivesUp() throws IOException {
-        done("nodes chunks n1 spare");
+        cluster.run("nodes chunks n1 spare");
         refused("3 answer; these are set aside ('quorate nodes chunks'): {n1=spare}", "raid put orders c " + input);
         refused("{n1=spare}", "raid tier orders --redundancy raid5:3+1");
         json(ExitCode.OK, "put orders c " + input + " --redundancy raid5:2+1");
-        done("nodes chunks n4 none");
-        assertThat(done("nodes list")).contains("chunks: spare; member of", "chunks: none; member of");
+        cluster.run("nodes chunks n4 none");
+        assertThat(cluster.run("nodes list")).contains("chunks: spare; member of", "chunks: none; member of");
         assertThat(cluster.json(ExitCode.OK, "nodes", "list").findValuesAsText("chunks"))
                 .containsExactly("spare", "normal", "normal", "none");
         cluster.stop(4); // and is not waited for
@@ -379,8 +371,8 @@ class RaidCommandsTest {
         assertThat(json(ExitCode.OK, "locate orders c").path("seats").findValuesAsText("node"))
                 .containsExactlyInAnyOrder("n1", "n2", "n3");
         cluster.start(4);
-        done("nodes chunks n4 normal");
-        done("nodes chunks n1 normal");
+        cluster.run("nodes chunks n4 normal");
+        cluster.run("nodes chunks n1 normal");
     }
 
     @Test
@@ -390,8 +382,8 @@ class RaidCommandsTest {
         assertThat(before.keys()).isGreaterThanOrEqualTo(8);
         JsonNode taken = json(ExitCode.OK, "snapshot copy s --of orders --redundancy raid6:2+2 --chunk 64KiB");
         assertThat(taken.path("lsn").asLong()).isEqualTo(before.position().lsn().value());
-        assertThat(done("raid status copy")).contains("raid6:2+2");
-        done("shards remove orders --yes");
+        assertThat(cluster.run("raid status copy")).contains("raid6:2+2");
+        cluster.run("shards remove orders --yes");
 
         json(ExitCode.OK, "put copy other " + input + " --redundancy raid1:2");
         refused("other is no snapshot", "restore back --snapshot copy:other");
@@ -401,10 +393,11 @@ class RaidCommandsTest {
 
         cluster.stop(4);
         cluster.stop(3);
-        assertThat(done("restore back --snapshot copy:s --nodes n1,n2")).contains("up to entry " + taken.path("lsn"));
+        assertThat(cluster.run("restore back --snapshot copy:s --nodes n1,n2"))
+                .contains("up to entry " + taken.path("lsn"));
         assertThat(cluster.replicas("back"))
                 .extracting(replica -> replica.digest().join().sha256())
                 .containsExactly(before.sha256(), before.sha256());
-        done("kv put back k0 new");
+        cluster.run("kv put back k0 new");
     }
 }

@@ -31,9 +31,7 @@ class RebalanceCommandTest {
     private LocalCluster nodes;
 
     private CommandRun run(ExitCode expected, String command) {
-        CommandRun run = CommandRun.of((command + " --timeout 60s --server " + nodes.address(1)).split(" "));
-        assertThat(run.status()).as(command + ": " + run).isEqualTo(expected.status());
-        return run;
+        return nodes.expect(expected, command + " --server " + nodes.address(1));
     }
 
     private String ok(String command) {

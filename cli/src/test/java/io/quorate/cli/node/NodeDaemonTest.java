@@ -180,9 +180,7 @@ class NodeDaemonTest {
                 data.join(new ClusterId(new UUID(1, 2)));
             }
             assertThatThrownBy(() -> NodeDaemon.start(config, APPLICATIONS))
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining("cannot listen at " + config.listen());
-            assertThatThrownBy(() -> NodeDaemon.start(config, APPLICATIONS))
+                    .hasMessageContaining("cannot listen at " + config.listen())
                     .isInstanceOfSatisfying(PortInUseException.class, e -> assertThat(e.setting())
                             .isEqualTo("listen"))
                     .hasMessageContaining("lsof -nP -iTCP:" + config.listen().port());
