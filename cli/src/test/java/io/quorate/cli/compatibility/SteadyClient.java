@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /**
  * The load of {@link ReleaseUpgradeTest}, as a program that runs on the client library of either build. Each round appends
@@ -21,16 +23,20 @@ import java.util.concurrent.CompletableFuture;
  * the program with an error, since the client has to retry through every restart; the end of its standard input ends it normally.
  */
 final class SteadyClient {
+    /** Without a pause after each round, the load would take the processors from the nodes that restart. */
+    private static final long PAUSE_MILLIS = 30;
+
     private SteadyClient() {}
 
     /** Takes a name, the addresses of the nodes, and whether to put each key into the shards paxos and gossip, too. */
-    public static void main(String[] args) {
-        CompletableFuture<Void> stop = CompletableFuture.runAsync(SteadyClient::awaitEndOfInput);
+    public static void main(String[] args) throws InterruptedException {
+        CountDownLatch stop = new CountDownLatch(1);
+        CompletableFuture.runAsync(SteadyClient::awaitEndOfInput).thenRun(stop::countDown);
         ClientConfig config = ClientConfig.of(args[1].split(",")).withTimeout(Duration.ofMinutes(2));
         try (QuorateClient client = QuorateClient.create(config)) {
             ShardClient events = client.shard(new ShardId("events"));
             KvClient orders = KvClient.of(client.shard(new ShardId("orders")));
-            for (int round = 0; !stop.isDone(); round++) {
+            for (int round = 0; !stop.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS); round++) {
                 Bytes text = Bytes.utf8(args[0] + "-" + round);
                 AppendOutcome outcome =
                         events.appendAndWait(LogCommand.append(text).encode());
