@@ -16,8 +16,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("integration")
 class ContinuedDrainTest {
@@ -31,8 +32,9 @@ class ContinuedDrainTest {
     }
 
     /** A drain is continued when its runner has died, and that node may be the only one that can take the shards. */
-    @Test
-    void itWaitsForTheOnlyTargetToRestart(@TempDir Path directory) throws IOException {
+    @ParameterizedTest(name = "after the move has begun: {0}")
+    @ValueSource(booleans = {false, true})
+    void itWaitsForTheOnlyTargetToRestart(boolean begun, @TempDir Path directory) throws IOException {
         try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new LogApplication())) {
             nodes.startAll(3);
             nodes.run("init --voters 1");
@@ -43,7 +45,10 @@ class ContinuedDrainTest {
                             assertThatCode(() -> nodes.start(3)).doesNotThrowAnyException();
                         }
                     })) {
-                steps(admin).next().orElseThrow().run();
+                EvacuationSteps first = steps(admin);
+                do {
+                    first.next().orElseThrow().run();
+                } while (begun && stored.begun().isEmpty());
                 nodes.stop(3);
 
                 EvacuationSteps continued = steps(admin);

@@ -58,8 +58,10 @@ public final class EvacuationSteps {
     /** The moves that this instance has chosen, as opposed to those that it has adopted. */
     private final Set<ShardId> chosenHere = new HashSet<>();
 
-    /** An evacuation is continued after its runner has failed. That node may be restarting, and may be the only target. */
-    private final long returnBy;
+    /** An evacuation is continued after its runner has failed. That node may be restarting, and may be a target. */
+    private final boolean isContinued;
+
+    private final Set<NodeId> awaited = new HashSet<>();
 
     private EvacuationState state;
     private EvacuationSurvey survey;
@@ -90,7 +92,7 @@ public final class EvacuationSteps {
         this.journal = journal;
         this.users = users;
         this.newcomer = state.newcomer();
-        this.returnBy = state.chunkUse().isPresent() ? admin.calls().deadline() : System.nanoTime();
+        this.isContinued = state.chunkUse().isPresent();
         survey();
         if (!removed && state.chunkUse().isEmpty()) {
             newcomer.ifPresent(peer -> replicas.forEach(replica -> checkHasNoPlace(replica, peer)));
@@ -98,7 +100,7 @@ public final class EvacuationSteps {
     }
 
     private void survey() {
-        survey = new EvacuationSurvey(admin, node, returnBy);
+        survey = new EvacuationSurvey(admin, node, silent -> isContinued && awaited.addAll(silent));
         removed = !survey.isRegistered();
         if (removed) {
             admin.typed().removableNode(node); // throws if the cluster never had it
@@ -276,6 +278,9 @@ public final class EvacuationSteps {
         admin.progress()
                 .accept("[" + position + "/" + reached.size() + "] moving shard " + shard + " to " + move.target());
         try {
+            if (survey.peerOn(move.target()).isPresent()) {
+                survey.awaitAny(List.of(move.target()));
+            }
             replace(begun);
         } catch (AdminException e) {
             rethrowIfFinal(e);

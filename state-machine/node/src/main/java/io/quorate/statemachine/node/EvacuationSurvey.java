@@ -4,7 +4,6 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.Attempts;
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
@@ -25,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /** One observation of the cluster, from which the targets for a node's replicas are chosen. Blocking; owned by one thread. */
 final class EvacuationSurvey {
@@ -38,7 +38,7 @@ final class EvacuationSurvey {
 
     private final ClusterAdmin admin;
     private final NodeId node;
-    private final long returnBy;
+    private final Predicate<List<NodeId>> waitsFor;
     private final Map<NodeId, NodeRecord> nodes = new TreeMap<>();
     private final List<ShardRecord> shards = new ArrayList<>();
     private final Map<PeerId, NodeStatus> statusByPeer = new HashMap<>();
@@ -46,9 +46,9 @@ final class EvacuationSurvey {
     private final Map<ShardId, Set<Peer>> confirmed = new HashMap<>();
     private final Map<ShardId, AdminException> unknown = new LinkedHashMap<>();
 
-    /** @param returnBy until when, by {@link System#nanoTime}, a shard without a target waits for a silent node */
-    EvacuationSurvey(ClusterAdmin admin, NodeId node, long returnBy) {
-        this.returnBy = returnBy;
+    /** @param waitsFor decides whether a shard waits for its targets when all of them are silent */
+    EvacuationSurvey(ClusterAdmin admin, NodeId node, Predicate<List<NodeId>> waitsFor) {
+        this.waitsFor = waitsFor;
         this.admin = admin;
         this.node = node;
         admin.calls().nodes(admin.calls().deadline()).forEach(record -> nodes.put(record.node(), record));
@@ -218,9 +218,7 @@ final class EvacuationSurvey {
                         || candidate.keepsZonesApart(nodes.get(node).zone(), stayingZones))
                 .map(ReplacementCandidate::node)
                 .toList();
-        if (!ranked.isEmpty() && ranked.stream().noneMatch(this::answers)) {
-            awaitAny(ranked);
-        }
+        awaitAny(ranked);
         return ranked.stream()
                 .filter(this::answers)
                 .findFirst()
@@ -229,16 +227,21 @@ final class EvacuationSurvey {
                         (eligible.stream().map(ReplacementCandidate::node).noneMatch(this::answers)
                                         ? "every other node is a member already, down, drained or in maintenance"
                                         : "every available node would put more voters into one zone")
-                                + "; add a node with 'quorate nodes add'"));
+                                + (ranked.isEmpty() ? "; " : "; start " + ranked.get(0) + ", or ")
+                                + "add a node with 'quorate nodes add'"));
     }
 
-    /** Asks the nodes again, since they may have returned after the survey. */
-    private void awaitAny(List<NodeId> silent) {
-        if (!ClusterCalls.remaining(returnBy).isZero()) {
-            admin.progress().accept("waiting for " + silent + ", since no other node can take the shard");
+    /** Asks the nodes again if none of them answered, since they may have returned after the survey. */
+    void awaitAny(List<NodeId> silent) {
+        if (silent.isEmpty() || silent.stream().anyMatch(this::answers)) {
+            return;
+        }
+        boolean waits = waitsFor.test(silent);
+        if (waits) {
+            admin.progress().accept("waiting for " + silent + " to take the shard");
         }
         Attempts.settled(
-                returnBy,
+                waits ? admin.calls().deadline() : System.nanoTime(),
                 "one of " + silent,
                 () -> {
                     admin.typed().status().stream()
