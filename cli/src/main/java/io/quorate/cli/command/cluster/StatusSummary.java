@@ -97,7 +97,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                 messages(Code.REPLICA_DIVERGED, Code.REPLICA_MISSING, Code.REPLICA_PROBLEM, Code.REPLICA_BEHIND), ""));
         problems.addAll(messages(Code.TWO_SIDES));
         problems.add(some(messages(Code.REPLICA_UNOPENED), ""));
-        problems.addAll(messages(Code.METADATA_UNAVAILABLE));
+        problems.addAll(messages(Code.METADATA_UNAVAILABLE, Code.INIT_UNFINISHED));
         if (exitCode() == ExitCode.PARTLY) {
             String atRisk =
                     some(findings(Code.SHARD_AT_RISK).map(ClusterFinding::shard).toList(), "");

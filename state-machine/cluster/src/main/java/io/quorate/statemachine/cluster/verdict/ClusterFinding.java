@@ -74,6 +74,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         BACKUP_OVERDUE(Severity.WARNING, "Run 'quorate backup schedule', and remove the cause that it shows."),
         ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
         RESTORE_FENCED(Severity.WARNING, "Remove it if the other side serves; otherwise promote it."),
+        INIT_UNFINISHED(Severity.WARNING, "If it lasts, repeat 'quorate init'."),
         HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),
         REJOIN_UNFINISHED(Severity.WARNING, "Repeat 'quorate standby rejoin'."),
         OPERATION_RUNNING(Severity.WARNING, "If it lasts, run 'quorate operations list'."),

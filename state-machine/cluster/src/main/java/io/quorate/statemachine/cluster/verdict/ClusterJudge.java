@@ -87,6 +87,12 @@ final class ClusterJudge {
                 .isPresent();
     }
 
+    /** Adds the findings that only the lists of the metadata's leader can prove. */
+    ClusterJudge withCurrentLists() {
+        cluster.flatMap(id -> UnfinishedInit.findingOf(census, id)).ifPresent(findings::add);
+        return this;
+    }
+
     ClusterStatus judge() {
         if (cluster.isEmpty() && census.registered().isEmpty()) {
             ClusterFinding only = census.answers().isEmpty()

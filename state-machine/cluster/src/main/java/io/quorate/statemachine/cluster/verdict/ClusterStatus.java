@@ -40,6 +40,7 @@ public record ClusterStatus(
         return new ClusterJudge(
                         census,
                         census.registered().isPresent() && census.shards().isPresent())
+                .withCurrentLists()
                 .judge();
     }
 

@@ -1,0 +1,52 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import io.quorate.statemachine.cluster.admin.ClusterFounding;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Recognises an {@code init} that has opened the metadata shard, but has not registered all of its founders. */
+final class UnfinishedInit {
+    private UnfinishedInit() {}
+
+    /** The census must have its list of nodes from the leader, since another replica may not have the last registration yet. */
+    static Optional<ClusterFinding> findingOf(Census census, ClusterId cluster) {
+        List<ReplicaStatus> replicas = census.nodes().stream()
+                .filter(node -> node.cluster().equals(Optional.of(cluster)))
+                .flatMap(node -> node.replica(ShardId.METADATA).stream())
+                .toList();
+        boolean neverElected = replicas.stream().allMatch(replica -> replica.epoch() == 0);
+        return replicas.stream()
+                .filter(replica -> replica.leads() || neverElected)
+                .map(ReplicaStatus::peers)
+                .filter(peers -> ClusterFounding.idOf(peers).equals(cluster))
+                .filter(founders -> census.registered()
+                        .map(nodes -> founders.stream().anyMatch(founder -> !isAmong(founder, nodes)))
+                        .orElse(neverElected))
+                .findFirst()
+                .map(UnfinishedInit::finding);
+    }
+
+    private static boolean isAmong(Peer founder, List<NodeRecord> nodes) {
+        return nodes.stream().anyMatch(node -> node.node().equals(founder.id().node()));
+    }
+
+    private static ClusterFinding finding(List<Peer> founders) {
+        String servers = founders.stream().map(Peer::address).collect(Collectors.joining(","));
+        return new ClusterFinding(
+                ClusterFinding.Code.INIT_UNFINISHED,
+                "",
+                "",
+                "'quorate init' has not finished; if it has ended, repeat it",
+                List.of(
+                        NextAction.WAIT,
+                        NextAction.run("init", "--voters", String.valueOf(founders.size()), "--server", servers)));
+    }
+}

@@ -1,0 +1,58 @@
+package io.quorate.tests.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.CommandRun;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.node.ClusterAdmin;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("integration")
+class InterruptedInitTest {
+    /** The metadata shard can elect a leader only in the second case. */
+    @ParameterizedTest
+    @ValueSource(strings = {"n2", "n3"})
+    void theStatusNamesTheCommandThatFinishesIt(String firstWithoutMetadata, @TempDir Path directory)
+            throws IOException {
+        try (LocalCluster nodes = LocalCluster.daemons(directory)) {
+            nodes.startAll(3);
+            try (ClusterAdmin admin =
+                    new ClusterAdmin(nodes.addresses(), Optional.empty(), LocalCluster.TIMEOUT, line -> {
+                        if (line.equals("metadata shard on " + firstWithoutMetadata)) {
+                            throw new CancellationException();
+                        }
+                    })) {
+                assertThatThrownBy(() -> admin.init(3)).isInstanceOf(CancellationException.class);
+            }
+            if (firstWithoutMetadata.equals("n3")) {
+                nodes.eventually("nodes list");
+            }
+
+            CommandRun status = nodes.attempt("status --json --timeout 10s");
+            assertThat(status.status()).as("%s", status).isNotZero();
+            List<String> advice = new ArrayList<>();
+            for (JsonNode finding :
+                    LocalCluster.ONE_OBJECT.readTree(status.out()).path("findings")) {
+                if (finding.path("code").asText().equals("init_unfinished")) {
+                    finding.at("/actions/1/command").forEach(word -> advice.add(word.asText()));
+                }
+            }
+            assertThat(advice).as("%s", status).startsWith("init", "--voters", "3", "--server");
+            nodes.run(String.join(" ", advice));
+
+            nodes.run("shards create orders");
+            nodes.awaitHealthy();
+        }
+    }
+}
