@@ -1,5 +1,7 @@
 package io.quorate.statemachine.raft.election;
 
+import io.quorate.statemachine.concurrent.Completions;
+import io.quorate.statemachine.raft.compat.MembershipFailures;
 import io.quorate.statemachine.raft.group.GroupView;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.topology.Peer;
@@ -15,6 +17,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 
 /**
  * Hands leadership over with a short gap: appends are held back in the queue until nothing is in flight, so that the log stands
@@ -125,7 +128,21 @@ public final class LeadershipTransfer {
 
     private CompletableFuture<Void> ask(PeerId target, long deadline) {
         asking = true;
-        return ask.apply(target, within(ELECTION, deadline));
+        Duration limit = within(ELECTION, deadline);
+        long until = System.nanoTime() + limit.toNanos();
+        return ask.apply(target, limit).exceptionallyCompose(failure -> failOnceDecided(until, failure));
+    }
+
+    /**
+     * The timer of an earlier transfer ends the present one early in Ratis 3.3.0, although the successor may be a candidate by then. An
+     * append would make it lose, so they stay held back until this leader is deposed or the time is over.
+     */
+    private CompletableFuture<Void> failOnceDecided(long until, Throwable failure) {
+        boolean undecided = Completions.cause(failure) instanceof TransferLeadershipException
+                && MembershipFailures.ofTransfer("the transfer", failure).fate() == Fate.INDETERMINATE;
+        return undecided && view.leads() && until - System.nanoTime() > 0
+                ? after(SETTLE_POLL_MILLIS, () -> failOnceDecided(until, failure))
+                : CompletableFuture.failedFuture(failure);
     }
 
     public boolean isAsking() {

@@ -25,6 +25,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.ratis.protocol.exceptions.TransferLeadershipException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -78,6 +79,33 @@ class LeadershipTransferTest {
                 .withThrowableThat()
                 .withMessageContaining("planted");
         assertThat(submittedAtTry).containsExactly(0, 1, 2);
+    }
+
+    /** The question runs on the executor's only thread, so a task that it adds runs right after its failure was handled. */
+    @Test
+    void appendsStayHeldBackIfRatisGivesUpWhileTheSuccessorMayBeACandidate() throws Exception {
+        CompletableFuture<Boolean> held = new CompletableFuture<>();
+        LeadershipTransfer transfer = new LeadershipTransfer(
+                new TestGroup("a", "b", "c"),
+                batcher::hold,
+                batcher::release,
+                heir -> CompletableFuture.completedFuture(PeerCalls.Running.RUNS),
+                PATIENCE,
+                (target, timeout) -> {
+                    if (held.isDone()) {
+                        return CompletableFuture.completedFuture(null);
+                    }
+                    executor.execute(() -> held.complete(batcher.isHeld()));
+                    return CompletableFuture.failedFuture(new TransferLeadershipException("timed out"));
+                },
+                executor);
+
+        CompletableFuture<Void> done = executor.submit(() -> transfer.to(TestGroup.peer("b"), PATIENCE))
+                .get();
+
+        assertThat(done).succeedsWithin(PATIENCE);
+        assertThat(held).isCompletedWithValue(true);
+        assertThat(batcher.isHeld()).isFalse();
     }
 
     @Test
