@@ -12,6 +12,17 @@
 
   <module name="FileLength"><property name="max" value="500"/></module>
 
+  <!-- Tests may check the names, since those are on the wire. -->
+  <module name="RegexpMultiline">
+    <property name="id" value="ErrorName"/>
+    <property name="format" value="new AdminException\(\s*&quot;|\.error\(\)\s*\.equals\(|(switch \(|contains\()\w+\.error\(\)\)"/>
+    <property name="message" value="Use AdminError and AdminException.kind(), not the name of an error."/>
+  </module>
+  <module name="SuppressionSingleFilter">
+    <property name="id" value="ErrorName"/>
+    <property name="files" value="[/\\]src[/\\]test[/\\]"/>
+  </module>
+
   <module name="TreeWalker">
     <!-- A justified exception is @SuppressWarnings("checkstyle:RuleName") with a comment that gives the reason. -->
     <module name="SuppressWarningsHolder"/>

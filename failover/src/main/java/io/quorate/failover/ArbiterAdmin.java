@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -50,8 +51,8 @@ public final class ArbiterAdmin {
                         "the first leases",
                         () -> status(primary),
                         status -> status.isEmpty() || status.get().problems().isEmpty())
-                .orElseThrow(() ->
-                        new AdminException("CONFLICT", "the arbiter of shard " + primary + " was removed meanwhile"));
+                .orElseThrow(() -> new AdminException(
+                        AdminError.CONFLICT, "the arbiter of shard " + primary + " was removed meanwhile"));
     }
 
     /** Returns the state of a primary or a standby; empty if it has no arbiter. */
@@ -94,7 +95,8 @@ public final class ArbiterAdmin {
                     .filter(status -> status.state() == ArbiterStatus.State.PROMOTING)
                     .isPresent()) {
                 throw new AdminException(
-                        "INDETERMINATE", "standby " + standby + " will be promoted once its primary's lease has ended");
+                        AdminError.INDETERMINATE,
+                        "standby " + standby + " will be promoted once its primary's lease has ended");
             }
             return EMPTY;
         });

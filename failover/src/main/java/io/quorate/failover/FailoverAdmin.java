@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -134,11 +135,11 @@ public final class FailoverAdmin {
         try {
             return calls.call(leader, operation, arguments, ClusterCalls.remaining(deadline));
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             throw new AdminException(
-                    "UNSUPPORTED",
+                    AdminError.UNSUPPORTED,
                     "the metadata leader at " + leader
                             + " does not run failover: it is stopping, is of an older version, or is embedded without Failover.start",
                     e);

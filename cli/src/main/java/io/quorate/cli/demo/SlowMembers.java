@@ -3,6 +3,7 @@ package io.quorate.cli.demo;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
@@ -23,7 +24,7 @@ final class SlowMembers {
                 calls.eventually(calls.deadline(), "the members of shard " + shard, () -> calls.replicaOn(shard, member)
                         .filter(replica -> replica.appliedLsn() > 0)
                         .orElseThrow(() -> new AdminException(
-                                "BEHIND", "node " + member.id().node() + " has no entry of shard " + shard)));
+                                AdminError.BEHIND, "node " + member.id().node() + " has no entry of shard " + shard)));
             }
         }
     }

@@ -13,6 +13,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.ShardGuard;
@@ -61,7 +62,7 @@ public final class ArbiterModule implements NodeModule {
                 .find(shard)
                 .map(GuardedShard::new)
                 .filter(GuardedShard::leads)
-                .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead shard " + shard));
+                .orElseThrow(() -> new AdminException(AdminError.NOT_LEADER, "this node does not lead shard " + shard));
     }
 
     private Voted update(Ballot arguments, UnaryOperator<ArbiterRecord> rule) {

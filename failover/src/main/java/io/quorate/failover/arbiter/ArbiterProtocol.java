@@ -14,6 +14,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -115,7 +116,7 @@ public final class ArbiterProtocol {
     private ArbiterProtocol() {}
 
     static AdminException refused(String why) {
-        return new AdminException("REFUSED", why);
+        return new AdminException(AdminError.REFUSED, why);
     }
 
     /** Says what a site's vote means to an operator. */
@@ -137,10 +138,10 @@ public final class ArbiterProtocol {
         try {
             return operation.get();
         } catch (ExecutionException e) {
-            throw new AdminException("NO_LEADER", "the shard cannot serve now: " + e.getCause(), e);
+            throw new AdminException(AdminError.NO_LEADER, "the shard cannot serve now: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AdminException("INTERRUPTED", "the node is stopping", e);
+            throw new AdminException(AdminError.INTERRUPTED, "the node is stopping", e);
         }
     }
 }

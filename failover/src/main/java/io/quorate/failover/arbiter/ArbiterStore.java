@@ -10,6 +10,7 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
 import io.quorate.statemachine.node.ops.VersionOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -47,7 +48,7 @@ final class ArbiterStore {
             }
         }
         throw new AdminException(
-                "CONFLICT", "the arbiter's record changed during each of " + MAX_ATTEMPTS + " attempts");
+                AdminError.CONFLICT, "the arbiter's record changed during each of " + MAX_ATTEMPTS + " attempts");
     }
 
     private static Optional<Bytes> read(HostedShard shard, Bytes key) {

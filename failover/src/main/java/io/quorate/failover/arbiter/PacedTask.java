@@ -1,6 +1,7 @@
 package io.quorate.failover.arbiter;
 
 import io.quorate.failover.arbiter.core.LeaseTiming;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
@@ -48,7 +49,7 @@ final class PacedTask {
         try {
             note(step.get());
         } catch (AdminException e) {
-            if (!e.error().equals("INTERRUPTED")) {
+            if (e.kind() != AdminError.INTERRUPTED) {
                 note(Optional.of(name + " failed: " + e.getMessage()));
             }
         } catch (RuntimeException e) {

@@ -4,6 +4,7 @@ import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -47,7 +48,9 @@ final class SiteLink implements AutoCloseable {
             return step.get();
         } catch (AdminException e) {
             throw new AdminException(
-                    e.error().equals("BEHIND") ? e.error() : "REFUSED", "at the " + site + ": " + e.getMessage(), e);
+                    e.kind() == AdminError.BEHIND ? AdminError.BEHIND : AdminError.REFUSED,
+                    "at the " + site + ": " + e.getMessage(),
+                    e);
         }
     }
 
@@ -67,12 +70,12 @@ final class SiteLink implements AutoCloseable {
             return calls.call(address, operation, arguments, timeout);
         } catch (AdminException e) {
             leader = Optional.empty();
-            throw e.error().equals("UNKNOWN_OPERATION")
+            throw e.kind() == AdminError.UNKNOWN_OPERATION
                     ? ArbiterProtocol.refused("the leader of shard " + site.shard()
                             + " is of an older version, or is embedded without Failover.start")
                     : e;
         } catch (RejectedExecutionException e) {
-            throw new AdminException("INTERRUPTED", "the connection was closed", e);
+            throw new AdminException(AdminError.INTERRUPTED, "the connection was closed", e);
         }
     }
 

@@ -10,6 +10,7 @@ import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -55,7 +56,7 @@ record StandbyRequests(GuardDuties duties, AdminConnector connector) {
                 || !standing.history().encode().equals(request.history())
                 || shard.replica().status().versions().featureLevel() < VersionSupport.FAILOVER) {
             throw new AdminException(
-                    "BEHIND",
+                    AdminError.BEHIND,
                     "shard " + shard.name() + " has not caught up with this primary; see 'quorate standby list'");
         }
         if (request.terms().isPresent()) {
@@ -80,7 +81,8 @@ record StandbyRequests(GuardDuties duties, AdminConnector connector) {
                 .filter(terms -> terms.stage() == GuardStage.WATCHING)
                 .ifPresent(terms -> {
                     TakeoverDriver driver = duties.driver(shard, terms)
-                            .orElseThrow(() -> new AdminException("NOT_LEADER", "this replica only begins to lead"));
+                            .orElseThrow(() ->
+                                    new AdminException(AdminError.NOT_LEADER, "this replica only begins to lead"));
                     shard.unfitness().ifPresent(why -> {
                         throw ArbiterProtocol.refused("standby " + shard.name() + " cannot be promoted: " + why);
                     });
@@ -92,7 +94,9 @@ record StandbyRequests(GuardDuties duties, AdminConnector connector) {
                         vote = driver.claim(terms, Long.MAX_VALUE);
                     } catch (AdminException e) {
                         throw new AdminException(
-                                "INDETERMINATE", "the arbiter's vote is not known: " + e.getMessage() + advice, e);
+                                AdminError.INDETERMINATE,
+                                "the arbiter's vote is not known: " + e.getMessage() + advice,
+                                e);
                     }
                     if (vote != Vote.CLAIMED) {
                         throw ArbiterProtocol.refused(ArbiterProtocol.describe("arbiter", vote) + advice);

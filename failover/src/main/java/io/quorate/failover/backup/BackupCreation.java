@@ -11,6 +11,7 @@ import io.quorate.statemachine.lineage.ShardRole;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
@@ -75,7 +76,7 @@ final class BackupCreation implements BackupProcedure.Copying {
         try {
             schedule = calls.onMetadata(ScheduleOps.GET, AdminOperation.EMPTY).declaration();
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
         }
@@ -143,7 +144,7 @@ final class BackupCreation implements BackupProcedure.Copying {
                             new SavedFamily(item.key(), item.family(), roles.getOrDefault(item.key(), ShardRole.NONE)))
                     .toList();
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return List.of(); // Release 0.3 keeps no lineage.
@@ -170,7 +171,7 @@ final class BackupCreation implements BackupProcedure.Copying {
                 round++;
             } catch (AdminException e) {
                 // Other errors are final, or were retried until the timeout already.
-                if (!Set.of(StateDownload.BROKEN, "UNKNOWN_SHARD").contains(e.error())
+                if (!Set.of(AdminError.FAILED, AdminError.UNKNOWN_SHARD).contains(e.kind())
                         || ++failures == MAX_FAILURES_IN_A_ROW) {
                     throw e;
                 }

@@ -1,11 +1,10 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.procedure.CallerRun;
-import io.quorate.failover.procedure.IntentRules;
 import io.quorate.failover.procedure.OperationStatus.Result;
-import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,7 +20,8 @@ import java.util.function.Supplier;
  * API: internal.
  */
 public final class BackupJob {
-    private static final Set<String> OBSTACLES = Set.of("REFUSED", "UNSUPPORTED", PlaceOps.UNKNOWN_BACKUP);
+    private static final Set<AdminError> OBSTACLES =
+            Set.of(AdminError.REFUSED, AdminError.UNSUPPORTED, AdminError.UNKNOWN_BACKUP);
 
     /** Submits an operation and follows it. */
     public interface Submitter {
@@ -64,7 +64,7 @@ public final class BackupJob {
         try {
             return create(new BackupKind.Arguments(place, UUID.randomUUID()));
         } catch (AdminException e) {
-            if (detached || !e.error().equals(IntentRules.CONFLICTING)) {
+            if (detached || e.kind() != AdminError.OPERATION_RUNNING) {
                 throw e;
             }
             return Optional.of(backups.create(admin, report));
@@ -135,12 +135,12 @@ public final class BackupJob {
             check.run();
             return true;
         } catch (AdminException e) {
-            if (!OBSTACLES.contains(e.error())) {
+            if (!OBSTACLES.contains(e.kind())) {
                 throw e;
             }
             if (detached) {
                 throw new AdminException(
-                        ProcedureKind.NEEDS_CALLER,
+                        AdminError.NEEDS_CALLER,
                         e.getMessage() + "; without --detach, the command does the work itself",
                         e);
             }

@@ -4,6 +4,7 @@ import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.io.IOException;
 import java.util.Optional;
@@ -128,7 +129,8 @@ final class BackupProcedure implements Procedure<Result> {
             place.endClaim(earlier.get());
         }
         if (earlier.isPresent() && place.isCommitted(earlier.get(), id)) {
-            throw new AdminException("REFUSED", "backup " + earlier.get() + " is written, and that cannot be undone");
+            throw new AdminException(
+                    AdminError.REFUSED, "backup " + earlier.get() + " is written, and that cannot be undone");
         }
         place.unmark(id);
         undone = true;

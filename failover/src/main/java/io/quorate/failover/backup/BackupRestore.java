@@ -15,6 +15,7 @@ import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -154,7 +155,7 @@ final class BackupRestore {
                             .isPresent();
             if (isUnfinished) {
                 throw new AdminException(
-                        "EXISTS",
+                        AdminError.EXISTS,
                         "shard " + mark.shard() + " exists, and its restore from another backup than " + backup.number()
                                 + " is unfinished; repeat that with --number. 'quorate backup list' shows its backup as in use");
             }
@@ -203,7 +204,7 @@ final class BackupRestore {
                     LineageOperations.ADOPT,
                     new LineageOperations.Adopt(backup.manifest().cluster(), families));
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             report.warn(
@@ -254,7 +255,8 @@ final class BackupRestore {
         }
         if (hello.featureLevels().newest() < VersionSupport.EMBEDDING) {
             throw new AdminException(
-                    "REFUSED", "node " + node.node() + " runs a build that cannot restore backups; upgrade it");
+                    AdminError.REFUSED,
+                    "node " + node.node() + " runs a build that cannot restore backups; upgrade it");
         }
     }
 

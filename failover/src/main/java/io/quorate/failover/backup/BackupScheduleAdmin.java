@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -132,7 +133,7 @@ public final class BackupScheduleAdmin {
             onMetadata(ScheduleOps.MARK, marker);
             return marker;
         } catch (AdminException e) {
-            if (!e.error().equals("REFUSED")) {
+            if (e.kind() != AdminError.REFUSED) {
                 throw e;
             }
             return current()
@@ -165,11 +166,11 @@ public final class BackupScheduleAdmin {
         try {
             return call.get();
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             throw new AdminException(
-                    "UNSUPPORTED",
+                    AdminError.UNSUPPORTED,
                     node
                             + " cannot run a backup schedule; upgrade all nodes from release 0.3, and start a BackupScheduler on embedded ones",
                     e);

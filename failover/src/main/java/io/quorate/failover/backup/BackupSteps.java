@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
@@ -31,18 +32,18 @@ final class BackupSteps {
         } catch (IOException e) {
             throw new AdminException(errorOf(e), wording.apply(e), e);
         } catch (BackupException e) {
-            String error = e.reason() == BackupException.Reason.FAILED ? "FAILED" : "REFUSED";
-            throw new AdminException(isInterrupt(e) ? "INTERRUPTED" : error, e.getMessage(), e);
+            AdminError error = e.reason() == BackupException.Reason.FAILED ? AdminError.FAILED : AdminError.REFUSED;
+            throw new AdminException(isInterrupt(e) ? AdminError.INTERRUPTED : error, e.getMessage(), e);
         }
     }
 
-    private static String errorOf(IOException failure) {
+    private static AdminError errorOf(IOException failure) {
         return isInterrupt(failure)
-                ? "INTERRUPTED"
+                ? AdminError.INTERRUPTED
                 : clusterCause(failure)
                         .filter(Attempts::mayPass)
-                        .map(AdminException::error)
-                        .orElse("FAILED");
+                        .map(AdminException::kind)
+                        .orElse(AdminError.FAILED);
     }
 
     /** Returns whether the thread was interrupted, which a store may report as any failure to read or write. */

@@ -1,6 +1,5 @@
 package io.quorate.failover.backup;
 
-import io.quorate.failover.procedure.IntentRules;
 import io.quorate.failover.procedure.OperationClient;
 import io.quorate.failover.procedure.OperationStatus;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -8,6 +7,7 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -84,7 +84,7 @@ public final class ClusterPlaces {
         onVoters(voter -> {
             if (!calls.call(voter, PlaceOps.FIND, wanted).id().equals(arguments.backup())) {
                 throw new AdminException(
-                        "REFUSED",
+                        AdminError.REFUSED,
                         "node " + voter.id().node() + " sees another backup " + arguments.number() + " in "
                                 + arguments.place());
             }
@@ -119,8 +119,7 @@ public final class ClusterPlaces {
     /** After a failure of its caller, the operation may still need its marker. */
     void unmarkAfter(AdminException failure, BackupKind.Arguments arguments, Runnable unmark) {
         try {
-            boolean refused =
-                    failure.error().equals(IntentRules.CONFLICTING) || OperationClient.isLeftToCaller(failure);
+            boolean refused = failure.kind() == AdminError.OPERATION_RUNNING || OperationClient.isLeftToCaller(failure);
             if (refused || runningBeside(arguments).isEmpty()) {
                 unmark.run();
             }
@@ -138,9 +137,9 @@ public final class ClusterPlaces {
     }
 
     private static AdminException named(AdminException failure, String node) {
-        return failure.error().equals("UNKNOWN_OPERATION")
+        return failure.kind() == AdminError.UNKNOWN_OPERATION
                 ? new AdminException(
-                        "UNSUPPORTED",
+                        AdminError.UNSUPPORTED,
                         node
                                 + " cannot run a backup or a restore: it is of release 0.3, or is embedded without a BackupScheduler",
                         failure)

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -26,7 +27,7 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
         try {
             return Optional.of(FailoverAdmin.of(admin).policy());
         } catch (AdminException e) {
-            if (e.error().equals("UNSUPPORTED")) {
+            if (e.kind() == AdminError.UNSUPPORTED) {
                 return Optional.empty();
             }
             throw e;
@@ -104,7 +105,7 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
                 calls.onMetadata(ScheduleOps.LAPSE, original.get());
             }
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
         }

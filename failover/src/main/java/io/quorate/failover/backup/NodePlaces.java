@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupPlace.Purpose;
 import io.quorate.failover.backup.ScheduleOps.Marker;
 import io.quorate.failover.procedure.ProcedureKind;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -67,12 +68,15 @@ final class NodePlaces {
             return use.apply(open(place, report));
         } catch (IOException e) {
             throw new AdminException(
-                    BackupSteps.isInterrupt(e) ? "INTERRUPTED" : "REFUSED", cannot + BackupException.describe(e), e);
+                    BackupSteps.isInterrupt(e) ? AdminError.INTERRUPTED : AdminError.REFUSED,
+                    cannot + BackupException.describe(e),
+                    e);
         } catch (IllegalArgumentException e) {
-            throw new AdminException("REFUSED", cannot + e.getMessage(), e);
+            throw new AdminException(AdminError.REFUSED, cannot + e.getMessage(), e);
         } catch (BackupException e) {
             boolean missing = e.reason() == BackupException.Reason.NOT_FOUND;
-            throw new AdminException(missing ? PlaceOps.UNKNOWN_BACKUP : "REFUSED", cannot + e.getMessage(), e);
+            throw new AdminException(
+                    missing ? AdminError.UNKNOWN_BACKUP : AdminError.REFUSED, cannot + e.getMessage(), e);
         }
     }
 
@@ -80,16 +84,16 @@ final class NodePlaces {
     static NodePlaces of(ProcedureKind.Connections connections) {
         return connections
                 .offered(NodePlaces.class)
-                .orElseThrow(
-                        () -> new AdminException("NOT_INITIALIZED", "the metadata leader runs no BackupScheduler"));
+                .orElseThrow(() ->
+                        new AdminException(AdminError.NOT_INITIALIZED, "the metadata leader runs no BackupScheduler"));
     }
 
-    /** @throws AdminException {@link ProcedureKind#NEEDS_CALLER} if this node cannot use the place in this way */
+    /** @throws AdminException {@link AdminError#NEEDS_CALLER} if this node cannot use the place in this way */
     static void checkRunnable(ProcedureKind.Connections connections, String place, Use<?> use) {
         try {
             of(connections).use(place, PlaceService.silent(), use);
         } catch (AdminException e) {
-            throw new AdminException(ProcedureKind.NEEDS_CALLER, e.getMessage(), e);
+            throw new AdminException(AdminError.NEEDS_CALLER, e.getMessage(), e);
         }
     }
 
@@ -126,6 +130,7 @@ final class NodePlaces {
     }
 
     private AdminException refusal(Marker marker, String why) {
-        return new AdminException("REFUSED", "node " + node + " cannot back up to " + marker.place() + ": " + why);
+        return new AdminException(
+                AdminError.REFUSED, "node " + node + " cannot back up to " + marker.place() + ": " + why);
     }
 }

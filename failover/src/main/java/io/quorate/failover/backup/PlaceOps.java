@@ -17,8 +17,6 @@ import java.util.UUID;
 /** What a node does with a place that an operator names. Each is {@code REFUSED} unless the node allows the place. API: internal. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class PlaceOps {
-    static final String UNKNOWN_BACKUP = "UNKNOWN_BACKUP";
-
     /** Only looks at the node's configuration. */
     public static final AdminOperation<Place, Empty> ALLOWS =
             read("backup.place.allows", Place.class, Empty.class, Access.OPERATOR);

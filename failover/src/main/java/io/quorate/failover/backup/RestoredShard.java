@@ -19,7 +19,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardRestore;
-import io.quorate.statemachine.node.ops.LineageOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveRestore;
 import io.quorate.topology.Consensus;
@@ -108,7 +108,7 @@ final class RestoredShard {
 
     private AdminException exists() {
         return new AdminException(
-                "EXISTS",
+                AdminError.EXISTS,
                 "shard " + name + " exists, and a restore overwrites nothing; choose other shards with --only,"
                         + " or remove it if you do not need its data");
     }
@@ -118,12 +118,12 @@ final class RestoredShard {
         try {
             planWith(engine);
         } catch (AdminException e) {
-            if (e.error().equals("SPLIT") && restoredEarlier) {
+            if (e.kind() == AdminError.SPLIT && restoredEarlier) {
                 report.warn("shard " + name + " is left out, because it was split after its restore");
                 return false;
             }
             Map<String, String> options = new TreeMap<>(engine.options());
-            if (!e.error().equals("REFUSED") || options.remove(Consensus.CODING) == null) {
+            if (e.kind() != AdminError.REFUSED || options.remove(Consensus.CODING) == null) {
                 throw e;
             }
             planWith(new Consensus(engine.engine(), options));
@@ -152,7 +152,7 @@ final class RestoredShard {
         try {
             calls.onMetadata(BackupOps.ADVANCE, next);
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             calls.onMetadata(BackupOps.MARK, next); // The metadata leader runs release 0.3.
@@ -242,7 +242,7 @@ final class RestoredShard {
             calls.onMetadata(operation, request);
         } catch (AdminException e) {
             // Release 0.3 records no losses.
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
         }
@@ -265,7 +265,7 @@ final class RestoredShard {
                         .filter(now -> now.descriptor().shard().equals(name) && now.state() == ShardInfo.State.ACTIVE)
                         .findAny()
                         .orElseThrow(() -> new AdminException(
-                                "BEHIND",
+                                AdminError.BEHIND,
                                 "the members of shard " + name + " have not opened it; see 'quorate status'")));
         calls.awaitLeaderOrMaster(name, deadline);
     }
@@ -274,9 +274,9 @@ final class RestoredShard {
         try {
             restoreOf(Optional.empty()).open(record);
         } catch (AdminException e) {
-            if (e.error().equals(LineageOperations.RESTORE_FENCED)) {
+            if (e.kind() == AdminError.RESTORE_FENCED) {
                 report.lacks(e.getMessage());
-            } else if (!e.error().equals(ShardRestore.COMPLETE)) {
+            } else if (e.kind() != AdminError.COMPLETE) {
                 throw e;
             }
         }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -75,7 +76,7 @@ final class ScheduleCopies {
             DurableFiles.writeAtomically(file, StandardCharsets.UTF_8.encode(json));
             return offered;
         } catch (IOException e) {
-            throw new AdminException("FAILED", "cannot write " + file + ": " + BackupException.describe(e), e);
+            throw new AdminException(AdminError.FAILED, "cannot write " + file + ": " + BackupException.describe(e), e);
         }
     }
 

@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class ScheduleDocuments {
                 }
                 return next;
             } catch (AdminException e) {
-                if (!e.error().equals("CONFLICT") || attempt == MAX_CONFLICTS) {
+                if (e.kind() != AdminError.CONFLICT || attempt == MAX_CONFLICTS) {
                     throw e;
                 }
             }

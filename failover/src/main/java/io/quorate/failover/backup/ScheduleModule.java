@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
@@ -92,7 +93,7 @@ final class ScheduleModule implements NodeModule {
         int level = metadata.featureLevel();
         if (level < VersionSupport.OWNERSHIP) {
             throw new AdminException(
-                    "FEATURE_LEVEL",
+                    AdminError.FEATURE_LEVEL,
                     "a backup schedule needs feature level " + VersionSupport.OWNERSHIP
                             + ", which release 0.3 lacks, and the cluster is at " + level
                             + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
@@ -112,7 +113,7 @@ final class ScheduleModule implements NodeModule {
             declaration.wanted().ifPresent(ScheduleOps.Wanted::schedule);
             return declaration;
         } catch (IllegalArgumentException e) {
-            throw new AdminException("INVALID", e.getMessage(), e);
+            throw new AdminException(AdminError.INVALID, e.getMessage(), e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.ScheduleLedger.PlaceReport;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +104,7 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
     /** @throws AdminException {@code REFUSED} if the cluster has another schedule, or none */
     ScheduleOps.Permit permit(ScheduleOps.Wanted wanted, List<PossibleLoss> losses) {
         if (!has(wanted)) {
-            throw new AdminException("REFUSED", "the schedule has changed");
+            throw new AdminException(AdminError.REFUSED, "the schedule has changed");
         }
         return new ScheduleOps.Permit(
                 ledger.series(), ledger.commitsOf(wanted.marker().id()), losses);

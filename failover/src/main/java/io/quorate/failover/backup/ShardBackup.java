@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -105,7 +106,7 @@ final class ShardBackup {
                             .encoded())))
                     .orElse(state);
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return state;
@@ -197,7 +198,7 @@ final class ShardBackup {
         }
         Peer furthest = vectors.keySet().stream()
                 .max(Comparator.comparingLong(peer -> vectors.get(peer).count()))
-                .orElseThrow(() -> new AdminException("BEHIND", String.join("; ", silent)));
+                .orElseThrow(() -> new AdminException(AdminError.BEHIND, String.join("; ", silent)));
         VersionVector all = vectors.values().stream().reduce(VersionVector.EMPTY, VersionVector::join);
         calls.eventually(
                 calls.deadline(), "the writes of shard " + shard.shard(), () -> applied(shard.shard(), furthest, all));
@@ -215,7 +216,9 @@ final class ShardBackup {
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
             throw new AdminException(
-                    "BEHIND", "the replica of " + shard + " on " + peer.id().node() + ": " + e.getMessage(), e);
+                    AdminError.BEHIND,
+                    "the replica of " + shard + " on " + peer.id().node() + ": " + e.getMessage(),
+                    e);
         }
     }
 

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
@@ -48,7 +49,7 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
                 Attempts.settled(calls.deadline(), "the end of a split", () -> splitting(calls), List::isEmpty);
         if (!splitting.isEmpty()) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "the split of " + splitting
                             + " is unfinished; let 'quorate shards split' finish or abort it, and repeat the backup");
         }

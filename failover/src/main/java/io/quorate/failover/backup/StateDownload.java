@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
@@ -25,9 +26,6 @@ import org.slf4j.LoggerFactory;
 
 /** Streams a state from one replica into an archive. A second thread stores each object while the next one arrives. */
 final class StateDownload implements AutoCloseable {
-    /** The error of a copy that broke off. */
-    static final String BROKEN = "FAILED";
-
     private static final Logger log = LoggerFactory.getLogger(StateDownload.class);
 
     private final ClusterCalls calls;
@@ -115,7 +113,8 @@ final class StateDownload implements AutoCloseable {
             }
             return page;
         } catch (AdminException | CorruptFormatException e) {
-            throw new AdminException(BROKEN, "the copy of shard " + shard + " broke off: " + e.getMessage(), e);
+            throw new AdminException(
+                    AdminError.FAILED, "the copy of shard " + shard + " broke off: " + e.getMessage(), e);
         }
     }
 

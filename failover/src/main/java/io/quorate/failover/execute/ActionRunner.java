@@ -21,6 +21,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardMembers;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -83,7 +84,7 @@ final class ActionRunner implements AutoCloseable {
         return store.update(now -> {
             if (!now.policy().equals(seen.policy())
                     || !now.ledger().openFor(action).equals(seen.ledger().openFor(action))) {
-                throw new AdminException("CONFLICT", "the failover state has changed since the decision");
+                throw new AdminException(AdminError.CONFLICT, "the failover state has changed since the decision");
             }
             change.accept(now);
         });
@@ -111,7 +112,8 @@ final class ActionRunner implements AutoCloseable {
     private void checkUnchanged(ShardMembers actual) {
         if (!actual.equals(expected())) {
             throw new AdminException(
-                    ShardMembers.CHANGED, "the members of " + action.subject() + " have changed since the decision");
+                    AdminError.MEMBERS_CHANGED,
+                    "the members of " + action.subject() + " have changed since the decision");
         }
     }
 
@@ -122,7 +124,8 @@ final class ActionRunner implements AutoCloseable {
         ReplicaStatus leader = calls.replicaOn(shard, address)
                 .filter(status -> status.leads() && status.self().equals(action.peer()))
                 .orElseThrow(() -> new AdminException(
-                        "NOT_LEADER", action.peer().node() + " no longer leads the shard, or does not answer"));
+                        AdminError.NOT_LEADER,
+                        action.peer().node() + " no longer leads the shard, or does not answer"));
         checkUnchanged(new ShardMembers(shard, leader.generation(), Set.copyOf(leader.peers())));
         Peer target = action.target().orElseThrow();
         MemberOps.Transfer arguments = new MemberOps.Transfer(shard, target.id(), TRANSFER_TIMEOUT.toMillis());
@@ -156,7 +159,8 @@ final class ActionRunner implements AutoCloseable {
         Optional<Peer> source = currentMembers().on(action.peer().node());
         if (source.isPresent()
                 && calls.replicaOn(expected().shard(), source.get()).isEmpty()) {
-            throw new AdminException("FAILED", action.peer().node() + " does not answer, so it keeps its replica");
+            throw new AdminException(
+                    AdminError.FAILED, action.peer().node() + " does not answer, so it keeps its replica");
         }
     }
 
@@ -170,7 +174,7 @@ final class ActionRunner implements AutoCloseable {
                 .peer();
         if (!found.equals(target.id())) {
             throw new AdminException(
-                    "UNKNOWN_PEER", found + " answers at " + target.address() + " instead of " + target.id());
+                    AdminError.UNKNOWN_PEER, found + " answers at " + target.address() + " instead of " + target.id());
         }
         conclude(
                 open,
@@ -239,7 +243,7 @@ final class ActionRunner implements AutoCloseable {
         String address = seen.health().node(action.peer()).orElseThrow().address();
         NodeStatus status = calls.call(address, StatusRequest.STATUS, StatusRequest.of(shard));
         if (status.replica(shard).isPresent()) {
-            throw new AdminException("FAILED", action.peer().node() + " still has its replica");
+            throw new AdminException(AdminError.FAILED, action.peer().node() + " still has its replica");
         }
     }
 

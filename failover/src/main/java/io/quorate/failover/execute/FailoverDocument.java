@@ -7,6 +7,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
@@ -45,7 +46,7 @@ record FailoverDocument(FailoverPolicy policy, FailoverLedger ledger, long leade
         int version = AdminJson.read(json, Header.class).version();
         if (version != VERSION) {
             throw new AdminException(
-                    "UNSUPPORTED",
+                    AdminError.UNSUPPORTED,
                     "the failover state in the metadata has version " + version + ", but this node knows only version "
                             + VERSION + "; upgrade it");
         }

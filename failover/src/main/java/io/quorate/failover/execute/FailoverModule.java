@@ -23,6 +23,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.LinkedHashMap;
@@ -123,7 +124,7 @@ public final class FailoverModule implements NodeModule {
             // A caller of an earlier release neither sees nor changes the setting for rebalancing.
             boolean unseen = now.policy().rebalance() && !expected.rebalance();
             if (!now.policy().equals(unseen ? expected.withRebalance(true) : expected)) {
-                throw new AdminException("CONFLICT", "another caller has changed the failover policy");
+                throw new AdminException(AdminError.CONFLICT, "another caller has changed the failover policy");
             }
             now.setPolicy(unseen ? wanted.withRebalance(true) : wanted);
         });

@@ -4,6 +4,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.statemachine.cluster.metadata.FailoverRecord;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ final class FailoverStore {
                 .filter(current -> current.id() == replacement.id() && current.outcome() == replacement.outcome())
                 .isPresent();
         if (!open) {
-            throw new AdminException("REFUSED", "another planner has ended decision " + replacement.id());
+            throw new AdminException(AdminError.REFUSED, "another planner has ended decision " + replacement.id());
         }
     }
 
@@ -51,7 +52,7 @@ final class FailoverStore {
             return CompletableFuture.supplyAsync(() -> commit(change), writer).join();
         } catch (RejectedExecutionException e) {
             throw new AdminException(
-                    "METADATA_UNAVAILABLE",
+                    AdminError.METADATA_UNAVAILABLE,
                     "the node is stopping, or " + MAX_WAITING + " changes of the failover state are waiting",
                     e);
         } catch (CompletionException e) {

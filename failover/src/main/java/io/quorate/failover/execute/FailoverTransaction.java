@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -103,7 +104,8 @@ final class FailoverTransaction {
 
     void checkKnown(NodeId node) {
         if (!nodeNames().contains(node)) {
-            throw new AdminException("UNKNOWN_NODE", "the cluster has no node " + node + "; it has " + nodeNames());
+            throw new AdminException(
+                    AdminError.UNKNOWN_NODE, "the cluster has no node " + node + "; it has " + nodeNames());
         }
     }
 
@@ -111,7 +113,7 @@ final class FailoverTransaction {
     private void checkCanRebalance() {
         if (metadata.featureLevel() < VersionSupport.EMBEDDING) {
             throw new AdminException(
-                    "FEATURE_LEVEL",
+                    AdminError.FEATURE_LEVEL,
                     "continual rebalancing needs feature level " + VersionSupport.EMBEDDING
                             + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
         }
@@ -128,7 +130,7 @@ final class FailoverTransaction {
         for (String zone : policy.preferredZones()) {
             if (!zones.contains(zone) && !policy().preferredZones().contains(zone)) {
                 throw new AdminException(
-                        "REFUSED",
+                        AdminError.REFUSED,
                         "no node is in zone " + zone + "; the zones are " + zones
                                 + ", and 'quorate nodes zone' sets them");
             }
@@ -150,7 +152,8 @@ final class FailoverTransaction {
         Optional<ObjectNode> before = metadata.get(key);
         NodeRecord node = before.map(NodeRecord::read)
                 .filter(record -> record.isRegistered() && record.peer().equals(peer))
-                .orElseThrow(() -> new AdminException("UNKNOWN_NODE", peer + " is no longer part of the cluster"));
+                .orElseThrow(
+                        () -> new AdminException(AdminError.UNKNOWN_NODE, peer + " is no longer part of the cluster"));
         changes.add(new MetadataShard.Change(
                 key, before, Optional.of(node.given(use).write())));
         return node.chunks();

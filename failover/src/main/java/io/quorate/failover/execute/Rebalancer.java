@@ -15,6 +15,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -80,7 +81,7 @@ final class Rebalancer {
     FailoverJson.Rebalancing answer(FailoverJson.Rebalance request) {
         FailoverTransaction now = store.read();
         if (now.policy().paused() && !request.dryRun()) {
-            throw new AdminException("REFUSED", "no replica moves until 'quorate failover maintenance off'");
+            throw new AdminException(AdminError.REFUSED, "no replica moves until 'quorate failover maintenance off'");
         }
         PlannerInput input = loop.input(now, now.policy());
         RebalanceOrder order =

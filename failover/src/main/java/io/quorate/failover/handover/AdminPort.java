@@ -13,6 +13,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ProtectionLapses.EndedArchive;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
@@ -49,13 +50,13 @@ final class AdminPort implements ClusterPort {
                 return calls.call(leader, operation, request);
             } catch (AdminException e) {
                 leaders.remove(shard);
-                throw switch (e.error()) {
-                    case "UNKNOWN_OPERATION" ->
+                throw switch (e.kind()) {
+                    case UNKNOWN_OPERATION ->
                         new AdminException(
-                                "UNSUPPORTED",
+                                AdminError.UNSUPPORTED,
                                 "the leader of shard " + shard + " runs release 0.2 or older; upgrade its nodes first",
                                 e);
-                    case "UNKNOWN_SHARD" -> new AdminException("NOT_LEADER", e.getMessage(), e);
+                    case UNKNOWN_SHARD -> new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
                     default -> e;
                 };
             }

@@ -22,6 +22,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverPlan.Successor;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -66,7 +67,7 @@ final class ShardLeader {
     }
 
     AdminException refusal(String why) {
-        return new AdminException("REFUSED", "shard " + id + " " + why);
+        return new AdminException(AdminError.REFUSED, "shard " + id + " " + why);
     }
 
     boolean exists() {
@@ -200,9 +201,9 @@ final class ShardLeader {
                 seen.standby() ? inherit(seen, Inheritance.NOTHING) : NOTHING,
                 AdminException.class,
                 e -> fail(
-                        e.error().equals("INCOMPLETE")
+                        e.kind() == AdminError.INCOMPLETE
                                 ? new AdminException(
-                                        "CHANGED", "another command has changed the role of shard " + id, e)
+                                        AdminError.CHANGED, "another command has changed the role of shard " + id, e)
                                 : e));
     }
 
@@ -213,12 +214,12 @@ final class ShardLeader {
                         steps,
                         AdminException.class,
                         e -> fail(new AdminException(
-                                "INDETERMINATE",
+                                AdminError.INDETERMINATE,
                                 failure.getMessage() + "; shard " + id
                                         + " may take no writes until you repeat the command (" + e.getMessage() + ")",
                                 failure))),
                 fail(new AdminException(
-                        "FAILED",
+                        AdminError.FAILED,
                         failure.getMessage() + "; shard " + id + " takes writes again, and the command may be repeated",
                         failure)));
     }
@@ -274,7 +275,7 @@ final class ShardLeader {
             return timed(now -> {
                 long left = Math.max(deadline - now, extension);
                 return left == 0
-                        ? fail(new AdminException("BEHIND", describeLag(lagging, lsn)))
+                        ? fail(new AdminException(AdminError.BEHIND, describeLag(lagging, lsn)))
                         : all(Work.waiting(describeLag(lagging, lsn)), awaitSent(names, lsn, now + left, reached));
             });
         });
@@ -286,7 +287,9 @@ final class ShardLeader {
                 deadline,
                 now -> lagging(ask(LogOps.SLOTS, deadline - now).slots(), names, lsn),
                 List::isEmpty,
-                lagging -> lagging.isEmpty() ? NOTHING : fail(new AdminException("BEHIND", describeLag(lagging, lsn))));
+                lagging -> lagging.isEmpty()
+                        ? NOTHING
+                        : fail(new AdminException(AdminError.BEHIND, describeLag(lagging, lsn))));
     }
 
     private List<SlotInfo> lagging(List<SlotInfo> slots, List<String> names, long lsn) {

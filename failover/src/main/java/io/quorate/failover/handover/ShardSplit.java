@@ -25,6 +25,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.ShipTarget;
@@ -126,7 +127,7 @@ public final class ShardSplit {
                                 : split(request.maxPause()))),
                 IllegalArgumentException.class,
                 e -> fail(new AdminException(
-                        "REFUSED", "shard " + source.id + " cannot be split: " + e.getMessage(), e)));
+                        AdminError.REFUSED, "shard " + source.id + " cannot be split: " + e.getMessage(), e)));
     }
 
     private List<ShardLeader> halves() {
@@ -168,7 +169,7 @@ public final class ShardSplit {
         for (ShardId half : halves) {
             if (new ShardLeader(cluster, half).exists()) {
                 throw new AdminException(
-                        "EXISTS", "there is a shard " + half + " already; choose other names with --into");
+                        AdminError.EXISTS, "there is a shard " + half + " already; choose other names with --into");
             }
         }
         Route division = KeyDivision.of(source.id, List.copyOf(source.routes().values()), halves, request.boundary());
@@ -468,7 +469,7 @@ public final class ShardSplit {
                                 List.of(source.id))))));
         return attempt(changes, AdminException.class, e -> {
             AdminException failure =
-                    e.error().equals("CHANGED") ? new AdminException("CONFLICT", e.getMessage(), e) : e;
+                    e.kind() == AdminError.CHANGED ? new AdminException(AdminError.CONFLICT, e.getMessage(), e) : e;
             return timed(now -> Attempts.mayPass(failure) && now - deadline < 0
                     ? all(pause(Work.SHORTEST_POLL_NANOS), changeRoutes(deadline))
                     : fail(failure));

@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.replica.KvOwnership;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
@@ -182,7 +183,7 @@ public final class ShardTrim {
             reached = now.lsn();
             if (ClusterCalls.remaining(deadline).isZero()) {
                 throw new AdminException(
-                        "BEHIND",
+                        AdminError.BEHIND,
                         "shard " + shard.id
                                 + " has stopped dropping keys, and continues once it takes writes; see 'quorate status'");
             }

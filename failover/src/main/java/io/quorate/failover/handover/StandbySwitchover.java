@@ -22,6 +22,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Successor;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.topology.ShardId;
@@ -239,7 +240,7 @@ public final class StandbySwitchover {
         return attempt(
                 all(stopWrites(standby, deadline, before), change(() -> plan.advance(Stage.COMMITTED))),
                 AdminException.class,
-                e -> !before.standby() || e.error().equals("CHANGED") ? primary.undo(e, undoDemotion()) : fail(e));
+                e -> !before.standby() || e.kind() == AdminError.CHANGED ? primary.undo(e, undoDemotion()) : fail(e));
     }
 
     /** A demoted primary needs no fencing, so the standby does not have to wait for the end of a lease. */

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
@@ -31,7 +32,7 @@ final class StoredPlan {
     void load() {
         seen = read();
         if (unfinished().filter(plan -> plan.isSplit() != split).isPresent()) {
-            throw new AdminException("REFUSED", "shard " + shard + ": " + get().describe());
+            throw new AdminException(AdminError.REFUSED, "shard " + shard + ": " + get().describe());
         }
     }
 
@@ -88,7 +89,7 @@ final class StoredPlan {
                 .plan()
                 .equals(next)) {
             throw new AdminException(
-                    "CHANGED",
+                    AdminError.CHANGED,
                     "another command is splitting or switching over shard " + shard + ", or has aborted that");
         }
         seen = next;

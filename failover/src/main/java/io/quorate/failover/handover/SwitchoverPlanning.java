@@ -14,6 +14,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.ShipTarget;
@@ -174,7 +175,7 @@ final class SwitchoverPlanning {
                         standby.id, ArchiveTarget.parse(slot.target()).place()));
                 return Optional.of(ShardLeader.copyOf(slot, slot.target()));
             } catch (AdminException e) {
-                if (!e.error().equals("REFUSED")) {
+                if (e.kind() != AdminError.REFUSED) {
                     throw e;
                 }
                 obstacle = e.getMessage();

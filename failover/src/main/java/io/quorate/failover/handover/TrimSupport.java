@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -32,7 +33,7 @@ record TrimSupport(int applyVersion, Map<NodeId, Optional<Integer>> sinceVersion
                 }
             } catch (AdminException down) {
                 Attempts.rethrowIfDenied(down);
-                if (down.error().equals("UNKNOWN_OPERATION")) { // The node runs release 0.3.
+                if (down.kind() == AdminError.UNKNOWN_OPERATION) { // The node runs release 0.3.
                     answers.put(peer.id().node(), Optional.empty());
                 } else if (peer.id().equals(leader.self())) {
                     throw down;

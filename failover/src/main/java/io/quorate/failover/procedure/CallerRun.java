@@ -3,11 +3,11 @@ package io.quorate.failover.procedure;
 import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
-import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -69,7 +69,7 @@ public final class CallerRun {
             return Optional.of(client.claim(request).id());
         } catch (AdminException e) {
             // The steps meet their own access checks, which may ask for less than an operator of the whole cluster.
-            if (OperationClient.isLeftToCaller(e) || e.error().equals(PermissionDeniedException.ERROR)) {
+            if (OperationClient.isLeftToCaller(e) || e.kind() == AdminError.PERMISSION_DENIED) {
                 return Optional.empty();
             }
             throw e;
@@ -119,7 +119,7 @@ public final class CallerRun {
 
     private void checkNotStopped() {
         stopReason.ifPresent(reason -> {
-            throw new AdminException("STOPPED", reason);
+            throw new AdminException(AdminError.STOPPED, reason);
         });
     }
 

@@ -7,6 +7,7 @@ import io.quorate.failover.procedure.OperationStatus.Failure;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ public record Intent(
         int version = AdminJson.read(json, Header.class).version();
         if (version != VERSION) {
             throw new AdminException(
-                    "UNSUPPORTED",
+                    AdminError.UNSUPPORTED,
                     "an operation in the metadata has version " + version + ", but this node knows only version "
                             + VERSION + "; upgrade it");
         }
@@ -138,14 +139,17 @@ public record Intent(
 
     /** Returns it as it is shown once its caller is silent. That is not stored. */
     Intent awaitingCaller() {
-        Failure silence = new Failure(ProcedureKind.NEEDS_CALLER, "it waits for its caller; repeat its command", true);
+        Failure silence =
+                new Failure(AdminError.NEEDS_CALLER.name(), "it waits for its caller; repeat its command", true);
         return with(delayedBy(Optional.of(silence), status.updatedMillis()).withCaller(Caller.AWAITED));
     }
 
     /** Ends it so that another operation can have its locks, unless a new caller has claimed it. */
     Intent abandonedBy(long token, long nowMillis) {
         return needsCaller() && claim == token
-                ? failed(new Failure(ProcedureKind.NEEDS_CALLER, "its caller stopped before the end", true), nowMillis)
+                ? failed(
+                        new Failure(AdminError.NEEDS_CALLER.name(), "its caller stopped before the end", true),
+                        nowMillis)
                 : this;
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.failover.procedure;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,8 +10,6 @@ import java.util.Optional;
 
 /** Decides which operations may begin, and which are forgotten. Pure. */
 public final class IntentRules {
-    public static final String CONFLICTING = "OPERATION_RUNNING";
-
     static final int MAX_RUNNING = 64;
     static final int MAX_ENDED = 50;
 
@@ -19,7 +18,7 @@ public final class IntentRules {
     /**
      * Returns the stored operation that a submission repeats or aborts, or nothing if it may begin as a new one.
      *
-     * @throws AdminException {@link #CONFLICTING}, with the name of the operation that is in its way
+     * @throws AdminException {@link AdminError#OPERATION_RUNNING}, with the name of the operation that is in its way
      */
     public static <A extends Record> Optional<Intent> match(
             List<Intent> stored, Submission request, ProcedureKind<A> kind) {
@@ -50,7 +49,7 @@ public final class IntentRules {
         }
         if (running.size() >= MAX_RUNNING) {
             throw new AdminException(
-                    CONFLICTING,
+                    AdminError.OPERATION_RUNNING,
                     running.size() + " operations are running, and the limit is " + MAX_RUNNING
                             + "; see 'quorate operations list'");
         }
@@ -82,7 +81,7 @@ public final class IntentRules {
 
     static AdminException conflict(Intent other, String why) {
         return new AdminException(
-                CONFLICTING,
+                AdminError.OPERATION_RUNNING,
                 "the " + other.request().kind() + " of " + other.status().subject() + " (operation " + other.id()
                         + ") " + why + "; wait for its end"
                         + (other.isAborting() ? "" : ", or run 'quorate operations abort " + other.id() + "'"));

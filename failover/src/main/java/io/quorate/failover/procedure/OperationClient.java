@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
@@ -20,8 +21,8 @@ import java.util.function.Predicate;
 
 /** Submits operations to the metadata leader, and follows them. Blocking and thread-safe. */
 public final class OperationClient {
-    private static final Set<String> FOR_THE_CALLER =
-            Set.of("FEATURE_LEVEL", "UNSUPPORTED", ProcedureKind.NEEDS_CALLER);
+    private static final Set<AdminError> FOR_THE_CALLER =
+            Set.of(AdminError.FEATURE_LEVEL, AdminError.UNSUPPORTED, AdminError.NEEDS_CALLER);
     private static final Backoff POLLS = Backoff.inNanos(Duration.ofMillis(20), Duration.ofMillis(200));
 
     private final ClusterCalls calls;
@@ -34,7 +35,7 @@ public final class OperationClient {
 
     /** Returns whether a submission failed only because the cluster cannot run the operation, so that the caller may. */
     public static boolean isLeftToCaller(AdminException failure) {
-        return FOR_THE_CALLER.contains(failure.error());
+        return FOR_THE_CALLER.contains(failure.kind());
     }
 
     public OperationStatus submit(Submission request) {
@@ -62,7 +63,7 @@ public final class OperationClient {
     public OperationStatus requestAbort(String id) {
         OperationStatus status = get(id);
         if (status.hasEnded() && status.state() != State.ABORTED) {
-            throw new AdminException("REFUSED", ended(status));
+            throw new AdminException(AdminError.REFUSED, ended(status));
         }
         return call(OperationOps.ABORT, new OperationOps.Id(id));
     }
@@ -170,9 +171,9 @@ public final class OperationClient {
             Attempts.rest(pause, "operation " + last.id());
             return get(last.id());
         } catch (AdminException e) {
-            throw e.error().equals(OperationOps.UNKNOWN)
+            throw e.kind() == AdminError.UNKNOWN_OPERATION_ID
                     ? e
-                    : new AdminException("INDETERMINATE", e.getMessage() + "; " + continues(last), e);
+                    : new AdminException(AdminError.INDETERMINATE, e.getMessage() + "; " + continues(last), e);
         }
     }
 
@@ -192,7 +193,7 @@ public final class OperationClient {
                 return reply;
             } catch (AdminException e) {
                 leader = Optional.empty();
-                throw e.error().equals("UNKNOWN_OPERATION") ? withoutRunner(address, wait, e) : e;
+                throw e.kind() == AdminError.UNKNOWN_OPERATION ? withoutRunner(address, wait, e) : e;
             }
         });
     }
@@ -205,7 +206,7 @@ public final class OperationClient {
                                 .isPresent())
                         .isEmpty();
         return new AdminException(
-                mayPass ? "NOT_LEADER" : "UNSUPPORTED",
+                mayPass ? AdminError.NOT_LEADER : AdminError.UNSUPPORTED,
                 "the metadata leader at " + address
                         + " runs no operations: it is starting or stopping, is of release 0.3 or older, or is embedded without Failover.start",
                 cause);

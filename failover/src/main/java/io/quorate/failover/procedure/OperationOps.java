@@ -4,20 +4,18 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Effect;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.service.AdminError;
 import java.util.List;
 import java.util.Optional;
 
 /** The admin calls about long operations. All go to the leader of the metadata shard. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class OperationOps {
-    /** The error for an id that the cluster does not know, or has forgotten. */
-    public static final String UNKNOWN = "UNKNOWN_OPERATION_ID";
-
     /** Stores an intent, or answers with the running operation that it repeats or aborts. */
     public static final AdminOperation<Submission, OperationStatus> SUBMIT =
             AdminOperation.change("operations.submit", Submission.class, OperationStatus.class);
 
-    /** As {@link #SUBMIT}, but fails with {@link ProcedureKind#NEEDS_CALLER} instead of storing a new intent. */
+    /** As {@link #SUBMIT}, but fails with {@link AdminError#NEEDS_CALLER} instead of storing a new intent. */
     public static final AdminOperation<Submission, OperationStatus> JOIN =
             AdminOperation.change("operations.join", Submission.class, OperationStatus.class);
 

@@ -2,6 +2,7 @@ package io.quorate.failover.procedure;
 
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import java.util.List;
@@ -13,9 +14,6 @@ import java.util.Optional;
  * @param <A> the arguments, which are stored in the metadata and so must hold no secret
  */
 public interface ProcedureKind<A extends Record> {
-    /** The error of an operation that needs the caller's credentials or network. */
-    String NEEDS_CALLER = "NEEDS_CALLER";
-
     /** The node's connections, which the runner closes. */
     interface Connections {
         ClusterAdmin here();
@@ -53,7 +51,7 @@ public interface ProcedureKind<A extends Record> {
     /** Returns whether a caller who asks for {@code wanted} may follow the running operation on the same subject instead. */
     boolean isRepetition(A running, A wanted);
 
-    /** @throws AdminException {@link #NEEDS_CALLER} if this node cannot run the operation */
+    /** @throws AdminException {@link AdminError#NEEDS_CALLER} if this node cannot run the operation */
     default void checkRunnable(A arguments, Connections connections) {}
 
     /**

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
@@ -59,7 +60,8 @@ public final class ProcedureModule implements NodeModule {
                 return kind;
             }
         }
-        throw new AdminException("UNSUPPORTED", "this node cannot run an operation of the kind '" + name + "'");
+        throw new AdminException(
+                AdminError.UNSUPPORTED, "this node cannot run an operation of the kind '" + name + "'");
     }
 
     private <A extends Record> OperationStatus submit(
@@ -74,7 +76,7 @@ public final class ProcedureModule implements NodeModule {
         }
         Intent intent = running.orElseGet(() -> add(now.intents(), request, kind, UnaryOperator.identity()));
         if (intent.needsCaller()) {
-            throw new AdminException(ProcedureKind.NEEDS_CALLER, OperationClient.continues(intent.status()));
+            throw new AdminException(AdminError.NEEDS_CALLER, OperationClient.continues(intent.status()));
         }
         tick();
         return request.abort() && !intent.request().abort() ? abort(now.intents(), intent.id()) : intent.status();
@@ -111,7 +113,7 @@ public final class ProcedureModule implements NodeModule {
         callers.heard(intent.id());
         Intent claimed = intents.update(intent.id(), it -> it.needsCaller() ? own.apply(it) : it);
         if (!claimed.needsCaller()) {
-            throw new AdminException("CONFLICT", "operation " + intent.id() + " has just ended");
+            throw new AdminException(AdminError.CONFLICT, "operation " + intent.id() + " has just ended");
         }
         return claimed.status();
     }
@@ -137,7 +139,7 @@ public final class ProcedureModule implements NodeModule {
         int level = node.requireLedMetadata().featureLevel();
         if (level < VersionSupport.OWNERSHIP) {
             throw new AdminException(
-                    "FEATURE_LEVEL",
+                    AdminError.FEATURE_LEVEL,
                     "the cluster runs operations from feature level " + VersionSupport.OWNERSHIP + ", and is at "
                             + level + "; upgrade all nodes, then run 'quorate shards upgrade meta'");
         }
@@ -148,7 +150,7 @@ public final class ProcedureModule implements NodeModule {
         checkLevel(node);
         if (!mayStart) {
             throw new AdminException(
-                    ProcedureKind.NEEDS_CALLER, "no " + kind.name() + " of " + kind.subject(arguments) + " is running");
+                    AdminError.NEEDS_CALLER, "no " + kind.name() + " of " + kind.subject(arguments) + " is running");
         }
         try (NodeConnections connections = new NodeConnections(node, CHECK_TIMEOUT, calls -> {}, line -> {})) {
             kind.checkRunnable(arguments, connections);
@@ -176,7 +178,8 @@ public final class ProcedureModule implements NodeModule {
         kind.abortCommand(AdminJson.read(intent.request().arguments(), kind.arguments()))
                 .ifPresent(command -> {
                     throw new AdminException(
-                            "REFUSED", "only its caller can undo operation " + intent.id() + "; run '" + command + "'");
+                            AdminError.REFUSED,
+                            "only its caller can undo operation " + intent.id() + "; run '" + command + "'");
                 });
         OperationStatus.Result stopped = OperationStatus.Result.of(
                 "the " + kind.name() + " of " + intent.status().subject() + " is stopped, and what it has done stays");

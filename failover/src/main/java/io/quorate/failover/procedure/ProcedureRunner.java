@@ -6,6 +6,7 @@ import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.OperationStatus.State;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.retry.Backoff;
 import java.time.Duration;
@@ -38,7 +39,7 @@ public final class ProcedureRunner implements AutoCloseable {
     private static final long UNCONFIRMED_NANOS = 60 * SECOND;
 
     /** A command gives up on these. A runner must not, because a silent cluster may return to a shard that takes no writes. */
-    private static final Set<String> ALSO_PASSING = Set.of("INTERRUPTED", "NO_NODE");
+    private static final Set<AdminError> ALSO_PASSING = Set.of(AdminError.INTERRUPTED, AdminError.NO_NODE);
 
     /** The stored intent. Both methods fail with an {@link AdminException}. */
     public interface Store {
@@ -148,7 +149,7 @@ public final class ProcedureRunner implements AutoCloseable {
         } catch (AdminException e) {
             return fail(e);
         } catch (RuntimeException e) {
-            return fail(new AdminException("INTERNAL", "internal error: " + e, e));
+            return fail(new AdminException(AdminError.INTERNAL, "internal error: " + e, e));
         }
     }
 
@@ -185,7 +186,7 @@ public final class ProcedureRunner implements AutoCloseable {
     /** Returns whether the late call of an earlier attempt may have caused the failure. A new attempt takes that call into account. */
     private boolean mayBeOvertaken(AdminException e) {
         return (claim > 1 || attempts > 1)
-                && (e.error().equals("CHANGED") || e.error().equals("REFUSED") && claim > 1 && !aborting);
+                && (e.kind() == AdminError.CHANGED || e.kind() == AdminError.REFUSED && claim > 1 && !aborting);
     }
 
     private long fail(AdminException e) {
@@ -194,7 +195,7 @@ public final class ProcedureRunner implements AutoCloseable {
         if (mayBeOvertaken(e) && ++overtakings <= MAX_OVERTAKINGS) {
             return RETRIES.pause(failures - 1);
         }
-        boolean passes = Attempts.mayPass(e) || ALSO_PASSING.contains(e.error());
+        boolean passes = Attempts.mayPass(e) || ALSO_PASSING.contains(e.kind());
         if (passes && time.nanos() - progressNanos < timeoutNanos && quietRetries++ < QUIET_RETRIES) {
             return RETRIES.pause(failures - 1);
         }
@@ -233,7 +234,8 @@ public final class ProcedureRunner implements AutoCloseable {
             public void write(Record value) {
                 last = save(it -> it.remembering(AdminJson.asReceived(value))).memo();
                 if (over) {
-                    throw new AdminException("DEPOSED", "node " + node + " no longer runs operation " + opened.id());
+                    throw new AdminException(
+                            AdminError.DEPOSED, "node " + node + " no longer runs operation " + opened.id());
                 }
             }
         };

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
@@ -137,7 +138,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
             checkRunner();
             return call.get();
         } catch (AdminException e) {
-            if (e.error().equals(OperationOps.UNKNOWN)) {
+            if (e.kind() == AdminError.UNKNOWN_OPERATION_ID) {
                 stopped = true;
             }
             throw e;
@@ -155,7 +156,8 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
     private void checkRunner() {
         if (isDeposed()) {
             stopped = true;
-            throw new AdminException("DEPOSED", "node " + node.self().node() + " no longer runs operation " + id);
+            throw new AdminException(
+                    AdminError.DEPOSED, "node " + node.self().node() + " no longer runs operation " + id);
         }
     }
 

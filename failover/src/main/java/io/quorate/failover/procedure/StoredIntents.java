@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -53,7 +54,7 @@ final class StoredIntents {
                 node.shards()
                         .find(MetadataShard.ID)
                         .map(MetadataShard::local)
-                        .orElseThrow(() -> new AdminException("NOT_LEADER", "this node has no metadata")),
+                        .orElseThrow(() -> new AdminException(AdminError.NOT_LEADER, "this node has no metadata")),
                 id));
     }
 
@@ -86,7 +87,7 @@ final class StoredIntents {
     private static ObjectNode document(MetadataShard metadata, String id) {
         return metadata.get(PREFIX + id)
                 .orElseThrow(() -> new AdminException(
-                        OperationOps.UNKNOWN,
+                        AdminError.UNKNOWN_OPERATION_ID,
                         "the cluster has no operation '" + id + "'; see 'quorate operations list'"));
     }
 

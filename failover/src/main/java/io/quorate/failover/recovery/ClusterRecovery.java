@@ -6,6 +6,7 @@ import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -62,7 +63,7 @@ public final class ClusterRecovery {
                 || !rebuilt(confirmed).containsAll(rebuilt(plan))
                 || Survivors.losesMetadata(plan) && !Survivors.losesMetadata(confirmed)) {
             throw new AdminException(
-                    "PLAN_CHANGED", "the cluster has changed since the plan was made; repeat the recovery");
+                    AdminError.PLAN_CHANGED, "the cluster has changed since the plan was made; repeat the recovery");
         }
         if (!Survivors.losesMetadata(plan)
                 && census.metadata().shards().isEmpty()
@@ -80,7 +81,7 @@ public final class ClusterRecovery {
 
     private Survivors census(Set<NodeId> lost) {
         if (lost.isEmpty()) {
-            throw new AdminException("INVALID", "no node is named as lost");
+            throw new AdminException(AdminError.INVALID, "no node is named as lost");
         }
         return SurvivorCensus.take(NodeModules.calls(admin), lost);
     }

@@ -1,5 +1,6 @@
 package io.quorate.failover.recovery;
 
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
 import java.util.List;
@@ -25,7 +26,7 @@ final class FencedPeers {
             for (PeerId other : lost) {
                 if (contradicts(claims, other, node) && contradicts(claims, node, other)) {
                     throw new AdminException(
-                            "REFUSED",
+                            AdminError.REFUSED,
                             node.node() + " and " + other.node()
                                     + " have each been recovered without the other; stop one side, keep its data directories, and repeat the command");
                 }

@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -62,8 +63,8 @@ public final class GossipRebuild {
         }
         Peer source = alone.keySet().stream()
                 .max(Comparator.comparingLong(member -> alone.get(member).writes()))
-                .orElseThrow(() ->
-                        new AdminException("REFUSED", "no node that answers has a damaged replica of shard " + name));
+                .orElseThrow(() -> new AdminException(
+                        AdminError.REFUSED, "no node that answers has a damaged replica of shard " + name));
         alone.forEach((member, reach) -> {
             if (reach.cut()) {
                 warnings.add("the end of the log on " + member.id().node()
@@ -92,7 +93,7 @@ public final class GossipRebuild {
         }
         if (status.replica(name).flatMap(ReplicaStatus::role).isPresent()) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "the replica of shard " + name + " on " + member.id().node()
                             + (status.damaged().containsKey(name.value())
                                     ? " is damaged, but its running state may be the best copy; run 'quorate snapshot take "
@@ -152,6 +153,6 @@ public final class GossipRebuild {
 
     private static AdminException changed(ShardId name) {
         return new AdminException(
-                "PLAN_CHANGED", "shard " + name + " has changed since the plan was made; repeat this");
+                AdminError.PLAN_CHANGED, "shard " + name + " has changed since the plan was made; repeat this");
     }
 }

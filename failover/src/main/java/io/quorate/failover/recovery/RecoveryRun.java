@@ -19,6 +19,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -196,7 +197,7 @@ final class RecoveryRun {
                                 && its.generation().value() < next.generation().value())
                         .isPresent()) {
                     throw new AdminException(
-                            "BEHIND",
+                            AdminError.BEHIND,
                             replica.peer().node() + " still leads shard " + next.shard() + ", so it has a majority");
                 }
                 return status;

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -130,7 +131,7 @@ public final class ShardRebuild {
     }
 
     private static AdminException refused(String why) {
-        return new AdminException("REFUSED", why);
+        return new AdminException(AdminError.REFUSED, why);
     }
 
     /** Carries out a plan, which cannot be undone. A replica whose writes are not all in the next generation stays set aside. */
@@ -138,7 +139,7 @@ public final class ShardRebuild {
         ShardId name = confirmed.shard().name();
         if (!plan(name).equals(confirmed)) {
             throw new AdminException(
-                    "PLAN_CHANGED", "shard " + name + " has changed since the plan was made; repeat this");
+                    AdminError.PLAN_CHANGED, "shard " + name + " has changed since the plan was made; repeat this");
         }
         Survivors census = SurvivorCensus.take(calls, Set.of());
         RecoveryPlan all = census.plan(Set.of());

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.node.ops.MembersOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -117,7 +118,7 @@ final class SurvivorCensus {
                             new Peer(status.member().id(), status.member().address(), Role.VOTER))
                     .toList();
         } catch (AdminException e) {
-            if (e.error().equals("REFUSED")) {
+            if (e.kind() == AdminError.REFUSED) {
                 return List.of(); // The node runs no membership protocol.
             }
             throw e;

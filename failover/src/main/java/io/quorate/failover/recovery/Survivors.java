@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.recovery.MetadataRepair;
 import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -163,7 +164,8 @@ final class Survivors {
     RecoveryPlan plan(Set<NodeId> named) {
         if (addresses.isEmpty()) {
             throw new AdminException(
-                    "REFUSED", "every node that answers was declared lost or removed; give the address of a survivor");
+                    AdminError.REFUSED,
+                    "every node that answers was declared lost or removed; give the address of a survivor");
         }
         boolean listed = hasCurrentMetadata();
         Set<PeerId> silent = Stream.concat(
@@ -177,7 +179,7 @@ final class Survivors {
                 .toList();
         if (!missing.isEmpty()) {
             throw new AdminException(
-                    "UNACCOUNTED",
+                    AdminError.UNACCOUNTED,
                     "no answer from " + missing
                             + ", which may have the latest writes; start those nodes, give their addresses, or name them as lost too");
         }
@@ -197,7 +199,7 @@ final class Survivors {
                 .filter(shard -> shard.treatment() != Treatment.NO_SURVIVOR);
         if (found.filter(shard -> shard.treatment() == Treatment.BLOCKED).isPresent()) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "the metadata shard cannot be recovered: "
                             + found.get().warnings().get(0));
         }
@@ -225,7 +227,7 @@ final class Survivors {
                 .toList();
         if (!outdated.isEmpty() || registered().isEmpty()) {
             throw new AdminException(
-                    "NO_METADATA",
+                    AdminError.NO_METADATA,
                     "none of the survivors " + addresses.keySet()
                             + " has the metadata shard; give the address of one that has"
                             + (outdated.isEmpty()
@@ -268,7 +270,7 @@ final class Survivors {
         });
         if (fenced.stream().noneMatch(peer -> peer.node().equals(node))) {
             throw new AdminException(
-                    "UNKNOWN_NODE",
+                    AdminError.UNKNOWN_NODE,
                     "the survivors know no node " + node + "; they know "
                             + Stream.of(known().map(Peer::id), knowledge.silent(), addresses.keySet().stream())
                                     .flatMap(peers -> peers.map(PeerId::node))
@@ -289,7 +291,7 @@ final class Survivors {
 
     static AdminException alive(PeerId peer, String where) {
         return new AdminException(
-                "ALIVE",
+                AdminError.ALIVE,
                 "node " + peer.node() + " is not lost: it answers " + where + ". Leave it out, or stop it permanently");
     }
 

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
@@ -175,7 +176,7 @@ final class FormerPrimary {
             admin.tail(shard, from, Duration.ZERO);
             return true;
         } catch (AdminException e) {
-            if (!e.error().equals("TRUNCATED")) {
+            if (e.kind() != AdminError.TRUNCATED) {
                 throw e;
             }
             return false;

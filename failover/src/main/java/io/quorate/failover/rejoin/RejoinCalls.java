@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -32,7 +33,7 @@ record RejoinCalls(ClusterAdmin admin, ShardId shard) {
         try {
             return Optional.of(NodeModules.calls(admin).onMetadata(operation, request));
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return Optional.empty();

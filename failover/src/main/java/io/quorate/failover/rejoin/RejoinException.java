@@ -1,5 +1,6 @@
 package io.quorate.failover.rejoin;
 
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 
 /** A rejoin that has ended before it removed the shard, which is therefore unchanged. */
@@ -30,11 +31,11 @@ public final class RejoinException extends RuntimeException {
 
     /** Returns it as the library and HTTP report it. */
     public AdminException asAdminException() {
-        String error =
+        AdminError error =
                 switch (reason) {
-                    case REFUSED, FILE_EXISTS -> "REFUSED";
-                    case UNAVAILABLE -> "BEHIND";
-                    case NOT_SAVED -> "FAILED";
+                    case REFUSED, FILE_EXISTS -> AdminError.REFUSED;
+                    case UNAVAILABLE -> AdminError.BEHIND;
+                    case NOT_SAVED -> AdminError.FAILED;
                 };
         return new AdminException(error, getMessage(), this);
     }

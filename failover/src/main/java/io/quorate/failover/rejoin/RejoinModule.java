@@ -15,6 +15,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
@@ -74,7 +75,7 @@ public final class RejoinModule implements NodeModule {
         RejoinPlan plan = request.plan();
         MetadataShard metadata = node.requireLedMetadata();
         if (plan.shard().equals(MetadataShard.ID)) {
-            throw new AdminException("REFUSED", "the metadata shard cannot be removed");
+            throw new AdminException(AdminError.REFUSED, "the metadata shard cannot be removed");
         }
         UUID group = plan.former().groupId();
         String key = PREFIX + plan.shard();
@@ -91,7 +92,7 @@ public final class RejoinModule implements NodeModule {
                         && !found.split()
                         && found.descriptor().groupId().equals(group))
                 .orElseThrow(() -> new AdminException(
-                        "CHANGED", "another command has removed, split or recreated shard " + plan.shard()));
+                        AdminError.CHANGED, "another command has removed, split or recreated shard " + plan.shard()));
         RejoinPlan passed = passGate(node, request);
         ShardRecord removing = record.with(ShardInfo.State.REMOVING, Set.of());
         metadata.replaceAll(List.of(

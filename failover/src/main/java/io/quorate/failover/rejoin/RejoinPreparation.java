@@ -1,13 +1,13 @@
 package io.quorate.failover.rejoin;
 
 import io.quorate.failover.procedure.OperationClient;
-import io.quorate.failover.procedure.ProcedureKind;
 import io.quorate.failover.procedure.Submission;
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public final class RejoinPreparation {
                             false));
             return true;
         } catch (AdminException e) {
-            if (e.error().equals(ProcedureKind.NEEDS_CALLER) || OperationClient.isLeftToCaller(e) && !unattended) {
+            if (e.kind() == AdminError.NEEDS_CALLER || OperationClient.isLeftToCaller(e) && !unattended) {
                 return false;
             }
             throw e;

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.SalvageOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
@@ -92,7 +93,7 @@ record RemovalGate(ClusterAdmin admin, ShardId shard) {
                     () -> calls.onLeader(LogOps.HELD, new LogOps.UpTo(shard, last)),
                     answer -> answer.proven() || answer.successorRemoved()));
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return Optional.empty();

@@ -13,6 +13,7 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -103,7 +104,7 @@ public final class StandbyRejoin implements Procedure<Result> {
             waitingSinceNanos = nowNanos;
         } else if (nowNanos - waitingSinceNanos > calls.timeout().toNanos()) {
             throw new AdminException(
-                    "BEHIND",
+                    AdminError.BEHIND,
                     "the rejoin of shard " + shard + " is still "
                             + waiting.get().progress()
                             + "; start the nodes that are down, or remove lost ones with 'quorate nodes remove'");
@@ -117,7 +118,7 @@ public final class StandbyRejoin implements Procedure<Result> {
         if (known.isEmpty()) {
             RejoinPlan wanted = request.plan()
                     .orElseThrow(() -> new AdminException(
-                            "REFUSED",
+                            AdminError.REFUSED,
                             "the rejoin of shard " + shard + " has just ended; see 'quorate operations list'"));
             known = storedPlan();
             if (known.isPresent()) {
@@ -129,7 +130,7 @@ public final class StandbyRejoin implements Procedure<Result> {
             }
             if (memo.read(Removing.class).isEmpty()) {
                 throw new AdminException(
-                        "CHANGED", "another command has removed, recovered or recreated shard " + shard);
+                        AdminError.CHANGED, "another command has removed, recovered or recreated shard " + shard);
             }
             known = Optional.of(wanted);
         }
@@ -143,7 +144,7 @@ public final class StandbyRejoin implements Procedure<Result> {
         }
         if (!cluster.isStandbyOf(plan, record.descriptor())) {
             return new NextStep.Act<>("ending the rejoin of shard " + shard, () -> {
-                throw new AdminException("REFUSED", cluster.forget(plan));
+                throw new AdminException(AdminError.REFUSED, cluster.forget(plan));
             });
         }
         return configure(plan, record);
@@ -166,7 +167,7 @@ public final class StandbyRejoin implements Procedure<Result> {
                 || memo.read(Removing.class).isPresent()
                 || storedPlan().isPresent()) {
             throw new AdminException(
-                    "REFUSED", "the rejoin has begun to remove shard " + shard + ", and cannot be undone");
+                    AdminError.REFUSED, "the rejoin has begun to remove shard " + shard + ", and cannot be undone");
         }
         return new NextStep.Undone<>("shard " + shard + " is unchanged");
     }

@@ -18,6 +18,7 @@ import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.NodeEvacuation;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ShardMembers;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -142,7 +143,8 @@ public final class ClusterRepair {
         return calls.eventually(calls.deadline(), "the cluster's metadata", () -> {
             Census census = calls.everybody();
             if (census.registered().isEmpty() || census.shards().isEmpty()) {
-                throw new AdminException("METADATA_UNAVAILABLE", "a repair needs a majority of the voters of meta");
+                throw new AdminException(
+                        AdminError.METADATA_UNAVAILABLE, "a repair needs a majority of the voters of meta");
             }
             return census;
         });

@@ -3,6 +3,7 @@ package io.quorate.failover.salvage;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.SalvageOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import java.io.IOException;
@@ -36,7 +37,7 @@ public record ClusterSalvage(ClusterCalls calls, Consumer<String> progress) {
         try {
             calls.onMetadata(SalvageOperations.FORGET, request(replica, 0));
         } catch (AdminException e) {
-            if (address.isEmpty() || !e.error().equals("UNKNOWN_OPERATION")) {
+            if (address.isEmpty() || e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return Optional.of("if 'quorate status' names it after all nodes are upgraded, repeat this");

@@ -6,6 +6,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
@@ -89,7 +90,7 @@ public sealed interface SalvageSource {
                     all.silent().stream().map(Census.Silent::address).toList();
             if (all.nodes().isEmpty()) {
                 throw new AdminException(
-                        "UNREACHABLE",
+                        AdminError.UNREACHABLE,
                         "no node answers at " + String.join(", ", silent)
                                 + "; for a stopped node, use --data-directory");
             }
@@ -101,7 +102,7 @@ public sealed interface SalvageSource {
         public void read(SetAsideReplica replica, OutputStream out) throws IOException {
             ClusterSalvage salvage = new ClusterSalvage(calls, progress);
             String address = salvage.addressOf(replica)
-                    .orElseThrow(() -> new AdminException("UNREACHABLE", ClusterSalvage.elsewhere(replica)));
+                    .orElseThrow(() -> new AdminException(AdminError.UNREACHABLE, ClusterSalvage.elsewhere(replica)));
             salvage.read(address, replica, out);
         }
 

@@ -16,31 +16,31 @@ final class ApiErrors {
     /** @param changed whether a step of the workflow changed something, or may have */
     static HttpProblem of(AdminException failure, boolean changed) {
         int status =
-                switch (failure.error()) {
-                    case "INVALID" -> 400;
-                    case "UNKNOWN_SHARD",
-                            "UNKNOWN_PEER",
-                            "UNKNOWN_NODE",
-                            "UNKNOWN_LOSS",
-                            "UNKNOWN_BACKUP",
-                            "UNKNOWN_OPERATION_ID" -> 404;
-                    case "POSITION_GONE", "SHARD_REPLACED" -> 410;
-                    case "FAILED", "METADATA_DAMAGED", "INTERNAL" -> 500;
-                    case "UNSUPPORTED", "UNKNOWN_OPERATION" -> 501;
-                    case "WRONG_SETTINGS", "PERMISSION_DENIED" -> 502;
-                    case "UNREACHABLE",
-                            "NO_NODE",
-                            "NO_ANSWER",
-                            "NO_LEADER",
-                            "NOT_LEADER",
-                            "METADATA_UNAVAILABLE",
-                            "BEHIND",
-                            "CHANGING",
-                            "REMOVING",
-                            "NO_CLUSTER",
-                            "NOT_INITIALIZED",
-                            "INTERRUPTED" -> changed ? 504 : 503;
-                    case "INDETERMINATE" -> 504;
+                switch (failure.kind()) {
+                    case INVALID -> 400;
+                    case UNKNOWN_SHARD,
+                            UNKNOWN_PEER,
+                            UNKNOWN_NODE,
+                            UNKNOWN_LOSS,
+                            UNKNOWN_BACKUP,
+                            UNKNOWN_OPERATION_ID -> 404;
+                    case POSITION_GONE, SHARD_REPLACED -> 410;
+                    case FAILED, METADATA_DAMAGED, INTERNAL -> 500;
+                    case UNSUPPORTED, UNKNOWN_OPERATION -> 501;
+                    case WRONG_SETTINGS, PERMISSION_DENIED -> 502;
+                    case UNREACHABLE,
+                            NO_NODE,
+                            NO_ANSWER,
+                            NO_LEADER,
+                            NOT_LEADER,
+                            METADATA_UNAVAILABLE,
+                            BEHIND,
+                            CHANGING,
+                            REMOVING,
+                            NO_CLUSTER,
+                            NOT_INITIALIZED,
+                            INTERRUPTED -> changed ? 504 : 503;
+                    case INDETERMINATE -> 504;
                     default -> 409;
                 };
         return changed || status == 504

@@ -6,6 +6,7 @@ import io.quorate.server.http.HttpStream;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.node.ChangePosition;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
@@ -91,7 +92,7 @@ final class ChangeStream {
         private void tolerate(CompletionException failure) {
             if (!(failure.getCause() instanceof AdminException named
                     && (Attempts.mayPass(named)
-                            || routed && named.error().equals("STANDBY") && outage.nanosLeft() > 0))) {
+                            || routed && named.kind() == AdminError.STANDBY && outage.nanosLeft() > 0))) {
                 throw failure;
             }
             read = Optional.of(new CompletableFuture<SoftReference<ChangePage>>()

@@ -17,6 +17,7 @@ import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.membership.MemberState;
@@ -213,7 +214,7 @@ final class TopologySurvey implements AutoCloseable {
         try {
             return calls.call(address, OperationOps.LIST, AdminOperation.EMPTY).operations();
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return List.of(); // A leader of release 0.3 or older runs none.

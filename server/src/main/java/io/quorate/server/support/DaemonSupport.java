@@ -3,6 +3,7 @@ package io.quorate.server.support;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -35,7 +36,8 @@ public final class DaemonSupport implements NodeModule {
                         Excerpt.head(settings, limit.bytes()),
                         log.map(kept -> Excerpt.tail(kept.recent().lines(names(node)), limit.bytes()))));
         node.serve(SupportOps.LOG_LEVEL, wanted -> {
-            NodeLog own = log.orElseThrow(() -> new AdminException("REFUSED", "its own Logback file sets its levels"));
+            NodeLog own = log.orElseThrow(
+                    () -> new AdminException(AdminError.REFUSED, "its own Logback file sets its levels"));
             wanted.level().ifPresent(own::setLevel);
             return new SupportOps.CurrentLevel(own.level());
         });

@@ -1,6 +1,7 @@
 package io.quorate.server.support;
 
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import java.util.List;
@@ -33,7 +34,7 @@ public record LogLevels(Map<String, LogLevel> levels, List<NodeGap> gaps) {
         for (String name : chosen) {
             if (!found.contains(name)) {
                 throw new AdminException(
-                        "UNKNOWN_NODE", "there is no node '" + name + "', only " + String.join(", ", found));
+                        AdminError.UNKNOWN_NODE, "there is no node '" + name + "', only " + String.join(", ", found));
             }
         }
         Map<String, LogLevel> levels = new TreeMap<>();

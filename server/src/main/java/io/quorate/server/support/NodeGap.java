@@ -1,9 +1,8 @@
 package io.quorate.server.support;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.quorate.statemachine.access.PermissionDeniedException;
-import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.Locale;
 
@@ -38,14 +37,14 @@ public record NodeGap(String node, String address, Reason reason) {
     }
 
     static NodeGap of(NodeStatus node, String address, AdminException failure) {
-        return new NodeGap(node.node().value(), address, reason(node, failure.error()));
+        return new NodeGap(node.node().value(), address, reason(node, failure.kind()));
     }
 
-    private static Reason reason(NodeStatus node, String error) {
+    private static Reason reason(NodeStatus node, AdminError error) {
         return switch (error) {
-            case AdminClient.UNREACHABLE, AdminClient.NO_ANSWER -> Reason.NO_ANSWER;
-            case PermissionDeniedException.ERROR -> Reason.DENIED;
-            case "REFUSED" -> Reason.OWN_LOGGING;
+            case UNREACHABLE, NO_ANSWER -> Reason.NO_ANSWER;
+            case PERMISSION_DENIED -> Reason.DENIED;
+            case REFUSED -> Reason.OWN_LOGGING;
             default -> {
                 if (node.release().isEmpty()) {
                     yield Reason.OLDER_RELEASE;
@@ -53,7 +52,7 @@ public record NodeGap(String node, String address, Reason reason) {
                 if (node.cluster().isEmpty() || node.outOfService().isPresent()) {
                     yield Reason.NOT_SERVING;
                 }
-                yield error.equals("UNKNOWN_OPERATION") ? Reason.EMBEDDED : Reason.FAILED;
+                yield error == AdminError.UNKNOWN_OPERATION ? Reason.EMBEDDED : Reason.FAILED;
             }
         };
     }

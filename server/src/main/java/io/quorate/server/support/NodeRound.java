@@ -1,14 +1,13 @@
 package io.quorate.server.support;
 
-import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
 import java.time.Duration;
@@ -40,7 +39,7 @@ final class NodeRound {
         Census census = calls.everybody();
         if (census.answers().isEmpty()) {
             throw new AdminException(
-                    AdminClient.UNREACHABLE,
+                    AdminError.UNREACHABLE,
                     census.silent().stream().map(Census.Silent::error).collect(Collectors.joining("; ")));
         }
         this.status = ClusterStatus.of(census);
@@ -90,7 +89,7 @@ final class NodeRound {
             permitted = true;
             return Optional.of(reply);
         } catch (AdminException e) {
-            if (e.error().equals(PermissionDeniedException.ERROR)) {
+            if (e.kind() == AdminError.PERMISSION_DENIED) {
                 denial = Optional.of(e);
             }
             note(NodeGap.of(nodes.get(address), address, e));

@@ -18,7 +18,7 @@ class PlantedRunnerBugsTest {
             intent.claim() == claim # true # aSuccessorContinuesAndTheDeposedRunnerNeitherActsNorRecords
             it.isAborting() != wasAborting # false # aFailureDoesNotSwallowAnAbortThatArrivedMeanwhile
             !it.request().abort() # true # anIntentThatOnlyAbortsNeverRunsForward
-            ALSO_PASSING.contains(e.error()) # false # anOperationOutlastsAClusterOfWhichNoNodeAnswers
+            ALSO_PASSING.contains(e.kind()) # false # anOperationOutlastsAClusterOfWhichNoNodeAnswers
             > UNCONFIRMED_NANOS # < 0 # withoutTheMetadataItGoesOnBrieflyAndRecordsTheEndLater
             """)
     void theBugIsCaught(String before, String after, String method, @TempDir Path directory)

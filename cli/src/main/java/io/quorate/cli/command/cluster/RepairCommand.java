@@ -7,8 +7,8 @@ import io.quorate.failover.operations.RepairOptions;
 import io.quorate.failover.operations.RepairReport;
 import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.kinds.RepairProcedure;
-import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -82,7 +82,7 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
                     here);
         } catch (AdminException e) {
             // The steps make their own access checks, and a repair that finds nothing to do needs no operator.
-            if (following.detaches() || admin.mayHaveChanged() || !e.error().equals(PermissionDeniedException.ERROR)) {
+            if (following.detaches() || admin.mayHaveChanged() || e.kind() != AdminError.PERMISSION_DENIED) {
                 throw e;
             }
             return Optional.of(here.get());

@@ -12,6 +12,7 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.EvacuationState;
 import io.quorate.statemachine.node.EvacuationSteps;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -57,7 +58,7 @@ public final class EvacuationProcedure implements Procedure<EvacuationReport> {
         try {
             return FailoverAdmin.of(admin).policy();
         } catch (AdminException e) {
-            if (!e.error().equals("UNSUPPORTED")) {
+            if (e.kind() != AdminError.UNSUPPORTED) {
                 throw e;
             }
             return FailoverPolicy.DEFAULT; // The cluster runs without failover.

@@ -4,6 +4,7 @@ import io.quorate.failover.handover.HandOverReport;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus.Result;
 import io.quorate.failover.procedure.Procedure;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -34,7 +35,7 @@ final class HandOverProcedure implements Procedure<Result> {
             return Reported.convert(steps.nextOfAbort(nowNanos), result);
         }
         if (complete.getAsBoolean()) {
-            throw new AdminException("REFUSED", "the writes have been handed over, and that cannot be undone");
+            throw new AdminException(AdminError.REFUSED, "the writes have been handed over, and that cannot be undone");
         }
         checked = true;
         return new NextStep.Wait<>("", 0);

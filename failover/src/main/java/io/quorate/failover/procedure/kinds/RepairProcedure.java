@@ -9,6 +9,7 @@ import io.quorate.failover.procedure.Procedure;
 import io.quorate.failover.repair.ClusterRepair;
 import io.quorate.failover.repair.ClusterRepair.Task;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import java.util.ArrayDeque;
@@ -104,7 +105,7 @@ public final class RepairProcedure implements Procedure<RepairReport> {
     /** The tasks report an interruption as a failure of their own, which must not count as their outcome. */
     private static void checkNotInterrupted() {
         if (Thread.currentThread().isInterrupted()) {
-            throw new AdminException("INTERRUPTED", "the repair was interrupted");
+            throw new AdminException(AdminError.INTERRUPTED, "the repair was interrupted");
         }
     }
 
@@ -125,7 +126,8 @@ public final class RepairProcedure implements Procedure<RepairReport> {
         options.shard().ifPresent(admin::find);
         if (options.node().isPresent() && !nodes().contains(options.node().get())) {
             throw new AdminException(
-                    "UNKNOWN_NODE", "the cluster has no node " + options.node().get());
+                    AdminError.UNKNOWN_NODE,
+                    "the cluster has no node " + options.node().get());
         }
     }
 

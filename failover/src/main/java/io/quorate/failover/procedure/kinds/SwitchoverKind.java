@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.nio.charset.StandardCharsets;
@@ -81,7 +82,7 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
             checkOperator(connections.to(options.standby(), options.standbyCluster()));
         } catch (AdminException e) {
             throw new AdminException(
-                    NEEDS_CALLER,
+                    AdminError.NEEDS_CALLER,
                     "the metadata leader cannot act as an operator in the standby's cluster (" + e.getMessage()
                             + "); run 'quorate standby switchover' without --detach, which then uses your credentials",
                     e);

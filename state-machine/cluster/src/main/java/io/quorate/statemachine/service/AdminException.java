@@ -22,7 +22,20 @@ public final class AdminException extends RuntimeException {
         this.error = Objects.requireNonNull(error, "error");
     }
 
+    public AdminException(AdminError kind, String message) {
+        this(kind.name(), message);
+    }
+
+    public AdminException(AdminError kind, String message, Throwable cause) {
+        this(kind.name(), message, cause);
+    }
+
     public String error() {
         return error;
+    }
+
+    /** Returns the kind that {@link #error()} names. */
+    public AdminError kind() {
+        return AdminError.named(error);
     }
 }

@@ -48,7 +48,8 @@ final class ArgumentBudget {
             while (parser.nextToken() != null) {
                 if (++tokens > MAX_TOKENS) {
                     throw new AdminException(
-                            "TOO_LARGE", "the arguments have more than the limit of " + MAX_TOKENS + " JSON tokens");
+                            AdminError.TOO_LARGE,
+                            "the arguments have more than the limit of " + MAX_TOKENS + " JSON tokens");
                 }
             }
         } catch (IOException malformed) {
@@ -60,7 +61,7 @@ final class ArgumentBudget {
     private synchronized void take(long bytes) {
         if (usedBytes > 0 && usedBytes + bytes > MAX_BYTES) {
             throw new AdminException(
-                    "BUSY",
+                    AdminError.BUSY,
                     "the arguments need " + bytes + " bytes of memory, and other calls hold " + usedBytes
                             + " of the limit of " + MAX_BYTES + "; try again");
         }

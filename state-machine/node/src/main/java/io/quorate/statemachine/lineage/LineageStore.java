@@ -3,6 +3,7 @@ package io.quorate.statemachine.lineage;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
@@ -70,7 +71,8 @@ final class LineageStore {
         try {
             return AdminJson.read(JSON.readTree(json), type);
         } catch (JsonProcessingException e) {
-            throw new AdminException("INVALID", "a record of lineage is no JSON: " + e.getOriginalMessage(), e);
+            throw new AdminException(
+                    AdminError.INVALID, "a record of lineage is no JSON: " + e.getOriginalMessage(), e);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ops.TailOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
@@ -84,21 +85,21 @@ public final class ChangeReader {
         try {
             return readAt(leader.address(), request);
         } catch (AdminException e) {
-            return switch (e.error()) {
-                case "TRUNCATED" ->
+            return switch (e.kind()) {
+                case TRUNCATED ->
                     leader.peers().stream()
                             .flatMap(peer -> tryAt(peer.address(), request).stream())
                             .findFirst()
                             .orElseThrow(() -> new AdminException(
-                                    "POSITION_GONE",
+                                    AdminError.POSITION_GONE,
                                     "no reachable replica of shard " + shard.shard() + " has the changes after LSN "
                                             + request.after()
                                             + "; watch without a position, and read the state again. A slot keeps changes until they are confirmed",
                                     e));
-                case "UNKNOWN_SHARD" -> throw new AdminException("NOT_LEADER", e.getMessage(), e);
-                case "UNKNOWN_OPERATION" ->
+                case UNKNOWN_SHARD -> throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
+                case UNKNOWN_OPERATION ->
                     throw new AdminException(
-                            "UNSUPPORTED",
+                            AdminError.UNSUPPORTED,
                             "the leader of shard " + shard.shard() + " is too old to be watched; upgrade all nodes",
                             e);
                 default -> throw e;

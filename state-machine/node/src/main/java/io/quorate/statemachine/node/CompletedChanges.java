@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -51,7 +52,7 @@ record CompletedChanges(ClusterCalls calls, Consumer<String> progress) {
                     .look(node, calls.deadline())
                     .isRegistered();
         } catch (AdminException e) {
-            if (e.error().equals("UNKNOWN_NODE")) {
+            if (e.kind() == AdminError.UNKNOWN_NODE) {
                 return false;
             }
             throw e;

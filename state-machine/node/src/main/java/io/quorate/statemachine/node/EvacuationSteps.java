@@ -13,6 +13,7 @@ import io.quorate.statemachine.node.EvacuationState.Begun;
 import io.quorate.statemachine.node.EvacuationState.Kind;
 import io.quorate.statemachine.node.EvacuationState.Step;
 import io.quorate.statemachine.node.EvacuationSurvey.Replica;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -170,7 +171,7 @@ public final class EvacuationSteps {
             removed = true;
         } catch (AdminException e) {
             rethrowIfFinal(e);
-            if (e.error().equals("ALIVE") && refusedRemovals++ < MAX_NEW_SURVEYS) {
+            if (e.kind() == AdminError.ALIVE && refusedRemovals++ < MAX_NEW_SURVEYS) {
                 survey();
                 tried.removeIf(step -> step.kind() == Kind.DELETE_LEFTOVER || step.kind() == Kind.REMOVE_NODE);
             } else {
@@ -285,7 +286,7 @@ public final class EvacuationSteps {
         } catch (AdminException e) {
             rethrowIfFinal(e);
             if (!chosenHere.contains(shard)
-                    && (e.error().equals(ShardMembers.CHANGED) || e.error().equals("UNKNOWN_SHARD"))) {
+                    && (e.kind() == AdminError.MEMBERS_CHANGED || e.kind() == AdminError.UNKNOWN_SHARD)) {
                 // The shard has changed while no runner watched it.
                 record(state.dropping(shard));
                 decideAgain(shard);
@@ -327,7 +328,7 @@ public final class EvacuationSteps {
             report.left().forEach(left -> problems.add("chunks of shard " + shard + ": " + left));
             return report.bytes();
         } catch (IOException e) {
-            throw new AdminException("FAILED", e.getMessage(), e);
+            throw new AdminException(AdminError.FAILED, e.getMessage(), e);
         }
     }
 
@@ -355,12 +356,13 @@ public final class EvacuationSteps {
      */
     public Optional<Runnable> nextOfAbort() {
         if (removed) {
-            throw new AdminException("REFUSED", "node " + node + " has been removed, and that cannot be undone");
+            throw new AdminException(
+                    AdminError.REFUSED, "node " + node + " has been removed, and that cannot be undone");
         }
         boolean emptied = state.chunkUse().isPresent() && state.begun().isEmpty() && replicas.isEmpty();
         if (newcomer.isPresent() && !keepsName() && (emptied || tried.contains(Step.of(Kind.REMOVE_NODE)))) {
             throw new AdminException(
-                    "REFUSED", "all shards have left node " + node + ", and its removal may be under way");
+                    AdminError.REFUSED, "all shards have left node " + node + ", and its removal may be under way");
         }
         for (Begun begun : state.begun()) {
             Step step = new Step(Kind.MOVE, begun.move().shard());

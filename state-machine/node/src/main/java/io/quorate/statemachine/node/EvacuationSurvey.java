@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -105,7 +106,8 @@ final class EvacuationSurvey {
                 .filter(shard -> shard.shard().equals(id))
                 .map(shard -> new ShardMembers(id, shard.generation(), Set.copyOf(shard.peers())))
                 .findFirst()
-                .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no shard '" + id + "' in the cluster"));
+                .orElseThrow(
+                        () -> new AdminException(AdminError.UNKNOWN_SHARD, "no shard '" + id + "' in the cluster"));
     }
 
     /** Reads the metadata again, and returns whether the node is a member of a shard that was created since. */
@@ -223,7 +225,7 @@ final class EvacuationSurvey {
                 .filter(this::answers)
                 .findFirst()
                 .orElseThrow(() -> new AdminException(
-                        "NO_TARGET",
+                        AdminError.NO_TARGET,
                         (eligible.stream().map(ReplacementCandidate::node).noneMatch(this::answers)
                                         ? "every other node is a member already, down, drained or in maintenance"
                                         : "every available node would put more voters into one zone")

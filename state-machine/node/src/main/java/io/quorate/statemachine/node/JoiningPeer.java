@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
@@ -46,7 +47,7 @@ final class JoiningPeer {
         }
         if (admitted && seen.on(node).isEmpty()) {
             throw new AdminException(
-                    ShardMembers.CHANGED,
+                    AdminError.MEMBERS_CHANGED,
                     "node " + node + " is no longer a member of shard " + condition.shard()
                             + ": another caller removed it, or the leader failed while promoting it. If it is still wanted,"
                             + " run 'quorate peers add " + condition.shard() + " " + peer.address() + "'");

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -56,7 +57,7 @@ record MemberCondition(ShardMembers expected, Scope scope) {
         ShardMembers seen = membersIn(leader);
         if (scope == Scope.MEMBERS_AT_LEADER && !leader.comparesMembers()) {
             throw new AdminException(
-                    "UNSUPPORTED",
+                    AdminError.UNSUPPORTED,
                     "the leader of shard " + shard() + " at "
                             + leader.address()
                             + " runs a version that cannot make a change of members conditional; upgrade it");
@@ -102,15 +103,15 @@ record MemberCondition(ShardMembers expected, Scope scope) {
                 ? "one of " + ShardMembers.describe(seen) + " has another incarnation or address"
                 : "they are " + ShardMembers.describe(seen) + ", not " + ShardMembers.describe(expected);
         return new AdminException(
-                ShardMembers.CHANGED,
+                AdminError.MEMBERS_CHANGED,
                 "the members of shard " + shard + " were changed by another caller: " + difference
                         + "; check that this change is still wanted before you repeat it");
     }
 
     /** Turns the leader's refusal into an error that is retried, so that the next attempt decides by the new members. */
     static AdminException retried(AdminException failure) {
-        return failure.error().equals(ShardMembers.CHANGED)
-                ? new AdminException("CONFLICT", failure.getMessage(), failure)
+        return failure.kind() == AdminError.MEMBERS_CHANGED
+                ? new AdminException(AdminError.CONFLICT, failure.getMessage(), failure)
                 : failure;
     }
 

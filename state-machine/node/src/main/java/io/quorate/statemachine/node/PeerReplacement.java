@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.admin.RemainingVoters;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -77,12 +78,12 @@ final class PeerReplacement {
     }
 
     static AdminException notAMember(ShardId shard, NodeId old) {
-        return new AdminException("UNKNOWN_PEER", "node " + old + " is not a member of shard " + shard);
+        return new AdminException(AdminError.UNKNOWN_PEER, "node " + old + " is not a member of shard " + shard);
     }
 
     static AdminException alreadyAMember(ShardId shard, NodeId old, NodeId newcomer) {
         return new AdminException(
-                "REFUSED",
+                AdminError.REFUSED,
                 "node " + newcomer + " is already a member of shard " + shard + ", so it cannot take the place of "
                         + old
                         + "; choose another node, or shrink the shard with 'quorate peers remove " + shard + " " + old
@@ -96,7 +97,7 @@ final class PeerReplacement {
                 return new ShardMembers(shard, descriptor.generation(), Set.copyOf(descriptor.peers()));
             }
         }
-        throw new AdminException("UNKNOWN_SHARD", "no shard '" + shard + "' in the cluster");
+        throw new AdminException(AdminError.UNKNOWN_SHARD, "no shard '" + shard + "' in the cluster");
     }
 
     private ShardMembers observe(Peer newcomer) {
@@ -131,7 +132,7 @@ final class PeerReplacement {
             try {
                 return finish(exchange(leaving, newcomer), newcomer);
             } catch (AdminException e) {
-                if (!e.error().equals(ShardMembers.CHANGED) || attempt == MAX_ATTEMPTS) {
+                if (e.kind() != AdminError.MEMBERS_CHANGED || attempt == MAX_ATTEMPTS) {
                     throw e;
                 }
                 ShardMembers seen = observe(newcomer);
@@ -191,7 +192,7 @@ final class PeerReplacement {
             for (Peer voter : otherVoters(members)) {
                 if (!isHealthy(leader, voter)) {
                     throw new AdminException(
-                            "BEHIND",
+                            AdminError.BEHIND,
                             "a new witness of shard " + shard + " needs all voters with data, and "
                                     + voter.id().node() + " is down or lags; replace that node first");
                 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.topology.ShardId;
@@ -52,7 +53,8 @@ final class RepairModule implements NodeModule {
         node = context;
         worker = node.threads().pool(node.self().node() + "-repair", 1, MAX_WAITING, Stop.INTERRUPT);
         node.serve(RepairOps.REFILL, job -> {
-            ShardId shard = job.shard().orElseThrow(() -> new AdminException("INVALID", "field 'shard' is missing"));
+            ShardId shard =
+                    job.shard().orElseThrow(() -> new AdminException(AdminError.INVALID, "field 'shard' is missing"));
             return poll(job, () -> refill(shard));
         });
         node.serve(
@@ -74,10 +76,12 @@ final class RepairModule implements NodeModule {
                     .orElseGet(() -> new RepairOps.Progress(false, step));
         } catch (RejectedExecutionException e) {
             throw new AdminException(
-                    "BEHIND", "node " + node.self().node() + " is stopping, or has too many repairs waiting", e);
+                    AdminError.BEHIND,
+                    "node " + node.self().node() + " is stopping, or has too many repairs waiting",
+                    e);
         } catch (CompletionException e) {
             throw new AdminException(
-                    worker.isShutdown() ? "BEHIND" : "FAILED",
+                    worker.isShutdown() ? AdminError.BEHIND : AdminError.FAILED,
                     String.valueOf(e.getCause().getMessage()),
                     e);
         }
@@ -118,14 +122,16 @@ final class RepairModule implements NodeModule {
                             .join());
         } catch (CompletionException e) {
             throw new AdminException(
-                    "NOT_LEADER", "cannot confirm the members: " + e.getCause().getMessage(), e);
+                    AdminError.NOT_LEADER,
+                    "cannot confirm the members: " + e.getCause().getMessage(),
+                    e);
         }
     }
 
     private AdminOperation.Empty readmit(RepairOps.Readmission request) {
         if (!request.peer().equals(node.self()) || request.floor().isEmpty()) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     request.peer() + " has lost its data, and must first leave the shard; run 'quorate repair'");
         }
         try {

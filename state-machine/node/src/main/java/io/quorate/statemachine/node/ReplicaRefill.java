@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.SalvageOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.DamagedReplicas;
 import io.quorate.statemachine.shard.lifecycle.DeletionProofs;
@@ -155,7 +156,7 @@ final class ReplicaRefill {
                 .toList();
         if (sound.isEmpty()) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "no other replica of shard " + members.shard()
                             + " answers and is undamaged, so this one is left as it is; start the others, or back the shard up while it serves");
         }

@@ -6,10 +6,10 @@ import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -85,7 +85,8 @@ final class RosterChanges {
                 }
             }
             if (failures.size() == replicas.size()) {
-                throw new AdminException("BEHIND", "no replica has the change yet: " + String.join("; ", failures));
+                throw new AdminException(
+                        AdminError.BEHIND, "no replica has the change yet: " + String.join("; ", failures));
             }
             failures.forEach(progress);
             return EMPTY;
@@ -166,7 +167,7 @@ final class RosterChanges {
                 !writesKept && handover(before, listed).mayHaveTakenWrites());
         if (after.joined().getOrDefault(listed, -1L) <= before.version()) {
             throw new AdminException(
-                    ShardMembers.CHANGED,
+                    AdminError.MEMBERS_CHANGED,
                     "the replicas of shard " + shard.shard()
                             + " changed meanwhile, or the metadata leader needs an upgrade; repeat the repair");
         }
@@ -187,7 +188,7 @@ final class RosterChanges {
         try {
             open(peer, roster);
         } catch (AdminException e) {
-            if (!e.error().equals(AdminProtocol.MEMBERS_CHANGED)) {
+            if (e.kind() != AdminError.MEMBERS_CHANGED) {
                 throw e;
             }
             progress.accept(peer.id().node()
@@ -215,7 +216,9 @@ final class RosterChanges {
                 return configure(peer, roster);
             } catch (AdminException e) {
                 // Opening finds a replica that was removed earlier, which the node may delete at any moment.
-                throw e.error().equals("UNKNOWN_SHARD") ? new AdminException("BEHIND", e.getMessage(), e) : e;
+                throw e.kind() == AdminError.UNKNOWN_SHARD
+                        ? new AdminException(AdminError.BEHIND, e.getMessage(), e)
+                        : e;
             }
         });
     }
@@ -235,7 +238,7 @@ final class RosterChanges {
                 deadline[0] = calls.deadline();
             }
             throw new AdminException(
-                    "BEHIND",
+                    AdminError.BEHIND,
                     peer.id().node() + " has not caught up with shard " + shard.shard() + ": "
                             + status.flatMap(ReplicaStatus::problem).orElse("it needs one other replica that answers"));
         });

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.node.ops.MembersOperations;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -47,7 +48,7 @@ final class RosterHandover {
                 .filter(peer -> !peer.equals(leaving) && hasJoined(peer))
                 .findFirst()
                 .orElseThrow(() -> new AdminException(
-                        "BEHIND",
+                        AdminError.BEHIND,
                         "no replica of shard " + shard.shard() + " other than "
                                 + leaving.id().node()
                                 + " answers and has caught up, so the removal could lose the shard"));
@@ -56,7 +57,7 @@ final class RosterHandover {
         }
         if (mayBeAlive(survivor)) {
             throw new AdminException(
-                    "BEHIND",
+                    AdminError.BEHIND,
                     leaving.id() + " does not answer at " + leaving.address() + ", but "
                             + survivor.id().node()
                             + " does not consider it dead; it may hold writes that no other replica has");
@@ -113,7 +114,7 @@ final class RosterHandover {
             return Outcome.KEPT;
         } catch (AdminException e) {
             // A node whose addition was interrupted may have no replica.
-            if (!e.error().equals("UNKNOWN_SHARD")) {
+            if (e.kind() != AdminError.UNKNOWN_SHARD) {
                 throw e;
             }
             NodeStatus status = calls.call(leaving, StatusRequest.STATUS, StatusRequest.of(shard.shard()));

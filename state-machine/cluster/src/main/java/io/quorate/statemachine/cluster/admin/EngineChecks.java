@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
@@ -17,7 +18,6 @@ import java.util.List;
  * no node is asked about a Raft shard with a built-in application. Blocking.
  */
 public final class EngineChecks {
-    private static final String UNKNOWN_OPERATION = "UNKNOWN_OPERATION";
     private static final Duration APPLICATION_TIMEOUT = Duration.ofSeconds(3);
 
     private final ClusterCalls calls;
@@ -59,7 +59,7 @@ public final class EngineChecks {
         try {
             calls.call(address, ShardOps.CHECK_ENGINE, shard);
         } catch (AdminException e) {
-            if (e.error().equals(UNKNOWN_OPERATION)) {
+            if (e.kind() == AdminError.UNKNOWN_OPERATION) {
                 throw tooOld("the node at " + address, shard, e);
             }
         }
@@ -74,10 +74,10 @@ public final class EngineChecks {
         try {
             calls.eventually(deadline, node, () -> calls.call(member, ShardOps.CHECK_ENGINE, shard));
         } catch (AdminException e) {
-            if (e.error().equals(UNKNOWN_OPERATION)) {
+            if (e.kind() == AdminError.UNKNOWN_OPERATION) {
                 throw tooOld(node, shard, e);
             }
-            String verb = e.error().equals("REFUSED") ? " cannot run" : " does not answer whether it can run";
+            String verb = e.kind() == AdminError.REFUSED ? " cannot run" : " does not answer whether it can run";
             throw new AdminException(e.error(), node + verb + describe(shard) + ": " + e.getMessage(), e);
         }
     }
@@ -90,7 +90,7 @@ public final class EngineChecks {
         try {
             calls.call(member, ShardOps.CHECK_ENGINE, shard, APPLICATION_TIMEOUT);
         } catch (AdminException e) {
-            if (e.error().equals("REFUSED")) {
+            if (e.kind() == AdminError.REFUSED) {
                 throw new AdminException(
                         e.error(),
                         "node " + member.id().node() + " cannot run shard " + shard.shard() + ": " + e.getMessage(),
@@ -105,7 +105,9 @@ public final class EngineChecks {
 
     private static AdminException tooOld(String node, ShardDescriptor shard, AdminException cause) {
         return new AdminException(
-                "REFUSED", node + " cannot run" + describe(shard) + ": its build has only Raft; upgrade it", cause);
+                AdminError.REFUSED,
+                node + " cannot run" + describe(shard) + ": its build has only Raft; upgrade it",
+                cause);
     }
 
     private static String describe(ShardDescriptor shard) {

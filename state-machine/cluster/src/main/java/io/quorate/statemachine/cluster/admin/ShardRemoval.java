@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.util.HashSet;
@@ -27,7 +28,7 @@ public record ShardRemoval(ClusterCalls calls, Consumer<String> progress) {
                     if (seen.add(remaining)) {
                         deadline.updateAndGet(calls::afterProgress);
                     }
-                    throw new AdminException("REMOVING", remaining);
+                    throw new AdminException(AdminError.REMOVING, remaining);
                 }
             }
             return shard;

@@ -14,6 +14,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.NodeDirectory;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
@@ -195,7 +196,7 @@ public final class ClusterBootstrap implements AutoCloseable {
         ClusterId cluster = ClusterFounding.idOf(peers);
         if (answers.clusterOtherThan(Optional.of(cluster)).isPresent()) {
             throw new AdminException(
-                    "FOUNDED",
+                    AdminError.FOUNDED,
                     "an initial peer has changed or lost its disk during the bootstrap. If the cluster"
                             + " holds no data yet, stop all nodes and empty their data directories");
         }
@@ -215,7 +216,7 @@ public final class ClusterBootstrap implements AutoCloseable {
 
     private static void requireSameLists(PeerAnswers answers) {
         answers.difference().ifPresent(why -> {
-            throw new AdminException("REFUSED", why);
+            throw new AdminException(AdminError.REFUSED, why);
         });
     }
 
@@ -268,7 +269,7 @@ public final class ClusterBootstrap implements AutoCloseable {
             new ShardCreation(calls, log::debug)
                     .create(ShardOps.Create.ofInitial(shard, plan.peers().size()));
         } catch (AdminException e) {
-            if (!e.error().equals("EXISTS")) {
+            if (e.kind() != AdminError.EXISTS) {
                 throw e;
             }
             log.warn("[{}] {}", name, e.getMessage()); // The operator's change takes precedence.
@@ -294,7 +295,7 @@ public final class ClusterBootstrap implements AutoCloseable {
 
     private void requireOpen() {
         if (worker.isShutdown()) {
-            throw new AdminException("INTERRUPTED", "the node was closed");
+            throw new AdminException(AdminError.INTERRUPTED, "the node was closed");
         }
     }
 

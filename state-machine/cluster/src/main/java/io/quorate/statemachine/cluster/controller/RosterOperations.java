@@ -8,8 +8,8 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -32,9 +32,11 @@ public final class RosterOperations {
         ShardRecord record = document.map(ShardRecord::read)
                 .filter(found -> found.descriptor().consensus().isMultiMaster())
                 .filter(found -> found.descriptor().generation().value() == request.generation())
-                .orElseThrow(() -> new AdminException("UNKNOWN_SHARD", "no such gossip shard '" + shard + "'"));
+                .orElseThrow(
+                        () -> new AdminException(AdminError.UNKNOWN_SHARD, "no such gossip shard '" + shard + "'"));
         if (record.state() != ShardRecord.State.ACTIVE) {
-            String error = record.state() == ShardRecord.State.CREATING ? "BEHIND" : "UNKNOWN_SHARD";
+            AdminError error =
+                    record.state() == ShardRecord.State.CREATING ? AdminError.BEHIND : AdminError.UNKNOWN_SHARD;
             throw new AdminException(error, "shard '" + shard + "' is " + record.state());
         }
         String key = RosterJson.key(record.descriptor());
@@ -49,7 +51,7 @@ public final class RosterOperations {
                     .filter(expected -> !expected.equals(before.joined().keySet()))
                     .isPresent()) {
                 throw new AdminException(
-                        AdminProtocol.MEMBERS_CHANGED,
+                        AdminError.MEMBERS_CHANGED,
                         "the members of shard " + shard + " were changed by another caller; they are "
                                 + before.peers());
             }
@@ -106,7 +108,7 @@ public final class RosterOperations {
             }
             if (present.isPresent() && !present.get().equals(peer)) {
                 throw new AdminException(
-                        "REFUSED",
+                        AdminError.REFUSED,
                         "shard " + shard + " has " + present.get().id() + " at "
                                 + present.get().address() + " on that node; first run 'quorate peers remove " + shard
                                 + " " + peer.id().node() + "'");
@@ -116,11 +118,11 @@ public final class RosterOperations {
         Optional<Peer> leaving = edit.remove().flatMap(roster::on);
         if (leaving.isPresent() && edit.version().orElse(roster.version()) != roster.version()) {
             throw new AdminException(
-                    AdminProtocol.MEMBERS_CHANGED, "the replicas of shard " + shard + " changed during the handover");
+                    AdminError.MEMBERS_CHANGED, "the replicas of shard " + shard + " changed during the handover");
         }
         if (leaving.isPresent() && roster.joined().size() == 1) {
             throw new AdminException(
-                    "REFUSED", "that is the last replica of shard " + shard + "; use 'quorate shards remove'");
+                    AdminError.REFUSED, "that is the last replica of shard " + shard + "; use 'quorate shards remove'");
         }
         return leaving.map(roster::without).orElse(roster);
     }

@@ -23,6 +23,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.databind.util.NameTransformer;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -107,7 +108,7 @@ public final class AdminJson {
         } catch (JsonProcessingException e) {
             throw e.getCause() instanceof AdminException refusal
                     ? refusal
-                    : new AdminException("INVALID", describe(e), e);
+                    : new AdminException(AdminError.INVALID, describe(e), e);
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.protocol;
 
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
@@ -42,7 +43,8 @@ public final class LossOps {
     /** Returns the error for an id that the metadata does not have. */
     public static AdminException unknown(String id) {
         return new AdminException(
-                "UNKNOWN_LOSS", "there is no possible loss '" + id + "'; 'quorate losses list' prints the ids");
+                AdminError.UNKNOWN_LOSS,
+                "there is no possible loss '" + id + "'; 'quorate losses list' prints the ids");
     }
 
     /**

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveReading;
 import io.quorate.topology.Consensus;
@@ -144,7 +145,7 @@ public final class ShardOps {
         public void checkRuns(Optional<HandOverPlan> stored) {
             if (stored.filter(it -> it.id().equals(plan) && !it.isDone()).isEmpty()) {
                 throw new AdminException(
-                        "CHANGED", "another command has finished or aborted the split of shard " + shard);
+                        AdminError.CHANGED, "another command has finished or aborted the split of shard " + shard);
             }
         }
     }

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import java.util.LinkedHashMap;
@@ -39,7 +40,8 @@ public final class AdminBinding {
     public void bind(ClusterId wanted) {
         ClusterId bound = bindIfUnbound(wanted);
         if (!bound.equals(wanted)) {
-            throw new AdminException(WRONG_CLUSTER, "the calls are bound to cluster " + bound + ", not to " + wanted);
+            throw new AdminException(
+                    AdminError.WRONG_CLUSTER, "the calls are bound to cluster " + bound + ", not to " + wanted);
         }
     }
 
@@ -73,7 +75,7 @@ public final class AdminBinding {
             }
         }
         if (poll.deadlineNanos().isPresent()) {
-            bind(poll.cluster().orElseThrow(() -> new AdminException(WRONG_CLUSTER, poll.describeMix())));
+            bind(poll.cluster().orElseThrow(() -> new AdminException(AdminError.WRONG_CLUSTER, poll.describeMix())));
         }
         return asked;
     }
@@ -86,7 +88,7 @@ public final class AdminBinding {
                             : done.poll(deadlineNanos.getAsLong() - System.nanoTime(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AdminException("INTERRUPTED", "interrupted while nodes were asked for their status", e);
+            throw new AdminException(AdminError.INTERRUPTED, "interrupted while nodes were asked for their status", e);
         }
     }
 
@@ -125,7 +127,8 @@ public final class AdminBinding {
 
         if (bound.isPresent() && its.isPresent() && !its.equals(bound)) {
             foreign.put(address, its.get());
-            throw new AdminException(WRONG_CLUSTER, SeedPoll.describeForeign(address, its.get(), bound.get()));
+            throw new AdminException(
+                    AdminError.WRONG_CLUSTER, SeedPoll.describeForeign(address, its.get(), bound.get()));
         }
         return status;
     }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.rpc;
 
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import java.time.Duration;
@@ -28,7 +29,7 @@ public final class AdminProtocol {
     /** Returns the refusal of whatever needs a leader or a total order. */
     public static AdminException needsLeader(ShardId shard) {
         return new AdminException(
-                "REFUSED",
+                AdminError.REFUSED,
                 "shard " + shard + " is a gossip shard: it has no leader and no total order, so it has no leadership"
                         + " transfer, slots, standbys, archives, snapshots, splits, striped objects, skips, upgrades or"
                         + " reads by LSN. Add a replica for another copy, export it for a backup, or use a Raft or Paxos"

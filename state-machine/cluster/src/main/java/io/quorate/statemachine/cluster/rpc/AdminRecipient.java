@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.rpc;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import java.util.Set;
@@ -25,7 +26,7 @@ public final class AdminRecipient {
     public static void checkUnambiguous(JsonNode arguments, Set<NodeId> candidates) {
         if (!arguments.has(FIELD) && candidates.size() > 1) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "this is the last known address of the nodes " + candidates
                             + ", and the call does not say which it is for; repeat it with a newer 'quorate' command");
         }
@@ -36,7 +37,7 @@ public final class AdminRecipient {
         String meant = arguments.path(FIELD).asText(self.value());
         if (!meant.equals(self.value())) {
             throw new AdminException(
-                    AdminClient.UNREACHABLE,
+                    AdminError.UNREACHABLE,
                     "node " + meant + " does not answer: node " + self + " is at " + address + " now");
         }
     }

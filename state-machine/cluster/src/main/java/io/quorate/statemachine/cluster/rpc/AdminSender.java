@@ -2,6 +2,7 @@ package io.quorate.statemachine.cluster.rpc;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.PeerId;
 import java.util.Set;
@@ -20,7 +21,8 @@ public final class AdminSender {
     public static void check(JsonNode arguments, Set<PeerId> lost) {
         String sender = arguments.path(FIELD).asText();
         if (lost.stream().map(PeerId::toString).anyMatch(sender::equals)) {
-            throw new AdminException("REFUSED", "the caller " + sender + " was declared lost by 'quorate recover'");
+            throw new AdminException(
+                    AdminError.REFUSED, "the caller " + sender + " was declared lost by 'quorate recover'");
         }
     }
 }

@@ -3,7 +3,6 @@ package io.quorate.statemachine.cluster.rpc;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -14,19 +13,6 @@ import java.util.function.Supplier;
 public final class Attempts {
     private static final long SHORTEST_PAUSE_MILLIS = 50;
     private static final long LONGEST_PAUSE_MILLIS = 1000;
-    /** Errors that pass, and what was not confirmed. */
-    private static final Set<String> PASSING = Set.of(
-            AdminClient.UNREACHABLE,
-            AdminClient.NO_ANSWER,
-            "NO_LEADER",
-            "NOT_LEADER",
-            AdminProtocol.CHANGING,
-            "NOT_INITIALIZED",
-            "BEHIND",
-            "INDETERMINATE",
-            "REMOVING",
-            "METADATA_UNAVAILABLE",
-            "CONFLICT");
 
     private Attempts() {}
 
@@ -46,8 +32,7 @@ public final class Attempts {
             try {
                 return attempt.get();
             } catch (AdminException e) {
-                if (!PASSING.contains(e.error())
-                        || remaining(deadline.getAsLong()).isZero()) {
+                if (!mayPass(e) || remaining(deadline.getAsLong()).isZero()) {
                     throw before == null ? e : withReason(e, before);
                 }
                 before = before == null || hasReason(e) || !hasReason(before) ? e : before;
@@ -98,7 +83,7 @@ public final class Attempts {
 
     /** Returns whether a later attempt may succeed without an operator's help. */
     public static boolean mayPass(AdminException failure) {
-        return PASSING.contains(failure.error());
+        return failure.kind().mayPass();
     }
 
     /** Returns whether a call failed because its node did not answer. */

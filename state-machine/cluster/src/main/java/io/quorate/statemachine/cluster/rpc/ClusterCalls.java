@@ -63,10 +63,6 @@ public final class ClusterCalls implements AutoCloseable {
     /** Name of the error where no node answers at all, and it is not tried any longer. */
     private static final String NO_NODE = "NO_NODE";
 
-    /** Errors of a change behind which it may have happened. */
-    private static final Set<String> UNDECIDED =
-            Set.of(AdminClient.NO_ANSWER, "INDETERMINATE", "METADATA_UNAVAILABLE", "BEHIND", "FAILED", "INTERNAL");
-
     private final AdminClient client;
     private final AdminBinding binding = new AdminBinding();
     private final NewestGenerations newest = new NewestGenerations();
@@ -169,7 +165,7 @@ public final class ClusterCalls implements AutoCloseable {
             }
             return AdminJson.read(answer, operation.reply());
         } catch (AdminException e) {
-            changed = changed || change && UNDECIDED.contains(e.error());
+            changed = changed || change && e.kind().mayHaveChanged();
             throw e;
         }
     }

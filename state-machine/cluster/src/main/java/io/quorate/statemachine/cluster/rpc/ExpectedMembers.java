@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
 import io.quorate.statemachine.cluster.protocol.MemberOps;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
@@ -29,7 +30,7 @@ public final class ExpectedMembers {
     /** The refusal of a call that is meant for another generation of the shard. */
     public static AdminException recreated(ShardId shard, Generation expected, Generation seen) {
         return new AdminException(
-                AdminProtocol.MEMBERS_CHANGED,
+                AdminError.MEMBERS_CHANGED,
                 "shard " + shard + " was removed and created again: it has generation " + seen + ", not " + expected);
     }
 }

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
@@ -61,12 +62,12 @@ public final class ArchiveChecks {
                     address, LogOps.CHECK_ARCHIVE, new LogOps.Probe(place), ClusterCalls.remaining(deadline));
             if (answer.problem().isPresent()) {
                 throw new AdminException(
-                        "REFUSED",
+                        AdminError.REFUSED,
                         "the leader of shard " + shard + " at " + address + " cannot write an archive to " + place
                                 + ": " + answer.problem().get());
             }
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             warnings.add("the leader at " + address + " is of an older version and did not check " + place);

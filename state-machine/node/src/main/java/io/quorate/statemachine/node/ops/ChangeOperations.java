@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -91,7 +92,7 @@ final class ChangeOperations {
 
     private static AdminException replaced(LogOps.Watch request) {
         return new AdminException(
-                "SHARD_REPLACED",
+                AdminError.SHARD_REPLACED,
                 "the position is of another shard, or shard " + request.shard()
                         + " was created again, restored or recovered since; watch without a position, and read the state again");
     }
@@ -99,7 +100,7 @@ final class ChangeOperations {
     private static void requireOwnPosition(HostedShard shard, LogOps.Watch request, Lsn end) {
         if (ownPosition(shard, request).orElseThrow(() -> replaced(request)).compareTo(end) > 0) {
             throw new AdminException(
-                    "POSITION_GONE",
+                    AdminError.POSITION_GONE,
                     "the position is at " + request.after() + ", but shard " + request.shard() + " ends at "
                             + shard.shipping().numbering().revisionOf(end));
         }
@@ -121,7 +122,8 @@ final class ChangeOperations {
         LogOps.Outcomes outcomes =
                 OutcomeOperations.answer(shard, new LogOps.Range(request.shard(), first, last, request.slot()));
         if (outcomes.knownFrom().compareTo(first) > 0) {
-            throw new AdminException("TRUNCATED", "this replica does not know whether entry " + first + " took effect");
+            throw new AdminException(
+                    AdminError.TRUNCATED, "this replica does not know whether entry " + first + " took effect");
         }
         Set<Lsn> failed = Set.copyOf(outcomes.withoutEffect());
         return new LogOps.Slice(
@@ -136,12 +138,12 @@ final class ChangeOperations {
         ShardId id = shard.descriptor().shard();
         if (shard.shipping().standing().succeeded()) {
             throw new AdminException(
-                    "SHARD_REPLACED",
+                    AdminError.SHARD_REPLACED,
                     "shard " + id + " has handed its keys over; watch its successors, and read their state");
         }
         if (shard.shipping().standing().standby()) {
             throw new AdminException(
-                    shard.status().leads() ? "STANDBY" : "NOT_LEADER",
+                    shard.status().leads() ? AdminError.STANDBY : AdminError.NOT_LEADER,
                     "shard " + id + " is a standby; watch its primary");
         }
         try {
@@ -149,7 +151,7 @@ final class ChangeOperations {
                     .join();
         } catch (CompletionException e) {
             throw e.getCause() instanceof ReadUnavailableException why
-                    ? new AdminException("NOT_LEADER", why.getMessage(), e)
+                    ? new AdminException(AdminError.NOT_LEADER, why.getMessage(), e)
                     : e;
         }
     }

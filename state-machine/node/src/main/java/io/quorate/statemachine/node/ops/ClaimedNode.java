@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.identity.NodeDirectory;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -105,7 +106,7 @@ public final class ClaimedNode {
     /** Makes the node part of a cluster, unless it has given that one up for an older one. */
     public synchronized void join(ClusterId cluster) {
         if (abandoned.equals(Optional.of(cluster))) {
-            throw new AdminException("FOUNDED", bootstrap.orElseThrow().progress());
+            throw new AdminException(AdminError.FOUNDED, bootstrap.orElseThrow().progress());
         }
         directory.join(cluster);
     }

@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
@@ -35,7 +36,7 @@ public final class ForkOperations {
                             it.common(), Optional.of(it.side() + " has left this log on another timeline"), removed))
                     .orElse(new LogOps.Fork(fork.common(), fork.doubt(), removed));
         } catch (ReadUnavailableException e) {
-            throw new AdminException("NOT_LEADER", e.getMessage(), e);
+            throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
         }
     }
 
@@ -51,7 +52,7 @@ public final class ForkOperations {
                     objection.orElse(""),
                     successor.filter(LineageKeeper.Successor::removed).isPresent());
         } catch (ReadUnavailableException e) {
-            throw new AdminException("NOT_LEADER", e.getMessage(), e);
+            throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
         }
     }
 
@@ -60,7 +61,7 @@ public final class ForkOperations {
             LogOps.Fork fork = calls.onLeader(LogOps.FORK, new LogOps.Of(shard));
             return new LogFork(fork.common(), fork.doubt(), fork.successorRemoved());
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             return bySlots(calls, shard);
@@ -82,6 +83,7 @@ public final class ForkOperations {
     }
 
     private static AdminException noSuccessor(ShardId shard) {
-        return new AdminException("REFUSED", "no standby took the place of shard " + shard + " as far as it knows");
+        return new AdminException(
+                AdminError.REFUSED, "no standby took the place of shard " + shard + " as far as it knows");
     }
 }

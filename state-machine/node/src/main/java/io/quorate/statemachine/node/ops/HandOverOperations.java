@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -34,7 +35,7 @@ final class HandOverOperations {
             shard.shipping().fencing().catchUp(timeout).join();
         } catch (CompletionException e) {
             throw new AdminException(
-                    "NOT_LEADER",
+                    AdminError.NOT_LEADER,
                     "no majority confirms the leader of shard "
                             + shard.descriptor().shard(),
                     e);
@@ -68,7 +69,7 @@ final class HandOverOperations {
         try {
             ticket = DemotionTicket.decode(request.ticket());
         } catch (CorruptFormatException e) {
-            throw new AdminException("INVALID", e.getMessage(), e);
+            throw new AdminException(AdminError.INVALID, e.getMessage(), e);
         }
         VersionOperations.checkLeads(shard);
         StandbyOperations.checkIsNotMetadata(shard);
@@ -79,7 +80,8 @@ final class HandOverOperations {
                 .applyTicket(new DemotionTicket.Command(ticket, request.cancels()), timeout)
                 .join();
         if (outcome instanceof AppendOutcome.Rejected rejected && rejected.reason() == RejectReason.OTHER_HISTORY) {
-            throw new AdminException("CHANGED", "shard " + request.shard() + " was not demoted: " + rejected.message());
+            throw new AdminException(
+                    AdminError.CHANGED, "shard " + request.shard() + " was not demoted: " + rejected.message());
         }
         return new AdminReplies.Logged(new Lsn(VersionOperations.committed(
                 outcome, request.cancels() ? "the demotion was cancelled" : "the shard became a standby")));
@@ -95,11 +97,11 @@ final class HandOverOperations {
         try {
             command = KeysCommand.decode(request.command());
         } catch (CorruptFormatException e) {
-            throw new AdminException("INVALID", e.getMessage(), e);
+            throw new AdminException(AdminError.INVALID, e.getMessage(), e);
         }
         VersionOperations.checkLeads(shard);
         if (shard.descriptor().shard().equals(ShardId.METADATA)) {
-            throw new AdminException("REFUSED", "shard meta is the cluster's own, and keeps all its keys");
+            throw new AdminException(AdminError.REFUSED, "shard meta is the cluster's own, and keeps all its keys");
         }
         AppendOutcome outcome = shard.shipping().changeKeys(command, timeout).join();
         return new AdminReplies.Logged(new Lsn(VersionOperations.committed(outcome, "the shard's keys were changed")));
@@ -110,12 +112,12 @@ final class HandOverOperations {
         try {
             inheritance = Inheritance.decode(request.inheritance());
         } catch (CorruptFormatException e) {
-            throw new AdminException("INVALID", e.getMessage(), e);
+            throw new AdminException(AdminError.INVALID, e.getMessage(), e);
         }
         LogState now = state(shard, timeout);
         if (now.standby() && (now.lsn() != request.lsn() || !now.history().equals(request.history()))) {
             throw new AdminException(
-                    "INCOMPLETE",
+                    AdminError.INCOMPLETE,
                     "standby " + request.shard() + " ends with entry " + now.lsn()
                             + ", which is not its primary's last entry " + request.lsn());
         }

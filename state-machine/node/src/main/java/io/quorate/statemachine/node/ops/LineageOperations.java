@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.lineage.Lineage;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.lineage.SavedFamily;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import java.util.List;
@@ -27,8 +28,8 @@ public final class LineageOperations {
     private LineageOperations() {}
 
     static void addTo(NodeOperations operations, LocalNode node) {
-        Supplier<LineageKeeper> keeper = () ->
-                node.lineage().orElseThrow(() -> new AdminException("NOT_INITIALIZED", "this node serves no cluster"));
+        Supplier<LineageKeeper> keeper = () -> node.lineage()
+                .orElseThrow(() -> new AdminException(AdminError.NOT_INITIALIZED, "this node serves no cluster"));
         operations.serve(LIST, request -> keeper.get().all());
         operations.serve(ADOPT, request -> {
             keeper.get().adopt(request.origin(), request.families());

@@ -5,6 +5,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.membership.Member;
 import io.quorate.wal.membership.MemberStatus;
@@ -24,7 +25,7 @@ public final class MembersOperations {
     static NodeOps.Members answer(LocalNode node) {
         return write(node.membership()
                 .orElseThrow(() -> new AdminException(
-                        "REFUSED",
+                        AdminError.REFUSED,
                         "node " + node.identity().node() + " runs no membership protocol: it has just started, serves"
                                 + " no cluster, or lacks the quorate-gossip module"))
                 .view());

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
@@ -35,7 +36,8 @@ final class MetadataNotes<T extends Record> {
 
     private MetadataShard metadata() {
         return led().map(MetadataShard::new)
-                .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead the metadata shard"));
+                .orElseThrow(
+                        () -> new AdminException(AdminError.NOT_LEADER, "this node does not lead the metadata shard"));
     }
 
     private T decode(JsonNode json) {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -54,7 +55,8 @@ public interface ModuleContext {
     /** @throws AdminException {@code NOT_LEADER}, upon which callers look for the leader, unless this node leads the metadata shard */
     default MetadataShard requireLedMetadata() {
         return ledMetadata()
-                .orElseThrow(() -> new AdminException("NOT_LEADER", "this node does not lead the metadata shard"));
+                .orElseThrow(
+                        () -> new AdminException(AdminError.NOT_LEADER, "this node does not lead the metadata shard"));
     }
 
     /**

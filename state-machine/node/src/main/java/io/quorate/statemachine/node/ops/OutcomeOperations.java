@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
@@ -22,18 +23,19 @@ public final class OutcomeOperations {
         Lsn first = request.first();
         Lsn last = request.last();
         if (first.compareTo(last) > 0) {
-            throw new AdminException("INVALID", "the first entry " + first + " is after the last entry " + last);
+            throw new AdminException(
+                    AdminError.INVALID, "the first entry " + first + " is after the last entry " + last);
         }
         // A new leader may not have applied the pause that precedes these entries yet.
         if (shard.status().applied().compareTo(last) < 0) {
-            throw new AdminException("BEHIND", "this replica has not applied entry " + last + " yet");
+            throw new AdminException(AdminError.BEHIND, "this replica has not applied entry " + last + " yet");
         }
         request.slot().ifPresent(slot -> requireActive(SlotOperations.list(shard), request.shard(), slot));
         EntryOutcomes outcomes;
         try {
             outcomes = shard.shipping().outcomes(first, last);
         } catch (ReadUnavailableException e) {
-            throw new AdminException("NOT_LEADER", e.getMessage(), e);
+            throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
         }
         return new LogOps.Outcomes(
                 outcomes.knownFrom(), outcomes.withoutEffect().stream().sorted().toList());
@@ -45,7 +47,7 @@ public final class OutcomeOperations {
             LogOps.Outcomes answer = calls.onLeader(LogOps.OUTCOMES, new LogOps.Range(shard, first, last, slot));
             return new EntryOutcomes(answer.knownFrom(), Set.copyOf(answer.withoutEffect()));
         } catch (AdminException e) {
-            if (!e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             slot.ifPresent(name -> requireActive(SlotOperations.ask(calls, shard), shard, name));
@@ -57,9 +59,9 @@ public final class OutcomeOperations {
         SlotInfo found = slots.stream()
                 .filter(each -> each.name().equals(slot))
                 .findFirst()
-                .orElseThrow(() -> new AdminException("REFUSED", "shard " + shard + " has no slot " + slot));
+                .orElseThrow(() -> new AdminException(AdminError.REFUSED, "shard " + shard + " has no slot " + slot));
         if (!found.isActive()) {
-            throw new AdminException("REFUSED", "slot " + slot + " is " + found.condition());
+            throw new AdminException(AdminError.REFUSED, "slot " + slot + " is " + found.condition());
         }
         return found;
     }

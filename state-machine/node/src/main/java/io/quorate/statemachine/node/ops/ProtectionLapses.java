@@ -15,6 +15,7 @@ import io.quorate.statemachine.cluster.verdict.LateDemotion;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveTarget;
@@ -58,7 +59,7 @@ public final class ProtectionLapses {
             try {
                 return calls.onMetadata(NOTE, this).changed();
             } catch (AdminException e) {
-                if (!e.error().equals("UNKNOWN_OPERATION")) {
+                if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                     throw e;
                 }
                 return false;

@@ -18,8 +18,8 @@ import io.quorate.statemachine.cluster.recovery.NodeInventory;
 import io.quorate.statemachine.cluster.recovery.NodeKnowledge;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ReplicaRecovery;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -107,14 +107,15 @@ public final class RecoveryOperations implements NodeModule {
         PeerId meant = request.peer().orElse(self);
         if (!meant.equals(self)) {
             throw new AdminException(
-                    AdminProtocol.EARLIER_LIFE, "the node at " + node.address() + " is " + self + ", not " + meant);
+                    AdminError.EARLIER_LIFE, "the node at " + node.address() + " is " + self + ", not " + meant);
         }
         try {
             return handler.run(request);
         } catch (AdminException e) {
             throw e;
         } catch (IOException | RuntimeException e) {
-            throw new AdminException("FAILED", "node " + node.self().node() + ": " + NodeProblems.describe(e), e);
+            throw new AdminException(
+                    AdminError.FAILED, "node " + node.self().node() + ": " + NodeProblems.describe(e), e);
         }
     }
 
@@ -186,13 +187,13 @@ public final class RecoveryOperations implements NodeModule {
         if (lost.contains(node.self())
                 || wanted.survivors().stream().map(Peer::id).anyMatch(fenced()::contains)) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "node " + node.self().node() + " refuses a recovery in which a node is both lost and a survivor");
         }
         for (ShardDescriptor next : wanted.shards()) {
             if (stored.sourceOf(next).isPresent() && !stored.sourceOf(next).equals(wanted.sourceOf(next))) {
                 throw new AdminException(
-                        "REFUSED",
+                        AdminError.REFUSED,
                         "another recovery of shard " + next.shard()
                                 + " has begun; repeat the command to continue that one");
             }
@@ -214,14 +215,14 @@ public final class RecoveryOperations implements NodeModule {
         ShardDescriptor next = request.next();
         if (intent().sourceOf(next).filter(source).isEmpty()) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "node " + node.self().node() + " has no such part in a recovery of shard " + next.shard());
         }
         // An overtaken run could set aside the chunks of a generation that has begun.
         // The metadata has no chunks, and is resumed before the declaration.
         if (!next.shard().equals(MetadataShard.ID) && !latestRun.equals(Optional.of(request.run()))) {
             throw new AdminException(
-                    "REFUSED",
+                    AdminError.REFUSED,
                     "node " + node.self().node()
                             + " has restarted, or another run has taken over the recovery; repeat the command");
         }

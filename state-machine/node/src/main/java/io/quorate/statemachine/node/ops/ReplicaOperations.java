@@ -5,7 +5,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
-import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
@@ -52,7 +52,7 @@ final class ReplicaOperations {
         Optional<MultiMasterGroup> group =
                 find(request.peer(), shard.shard(), shard.generation().value());
         if (group.filter(open -> open.joinedVersion() >= request.joinedBefore()).isPresent()) {
-            throw new AdminException(AdminProtocol.MEMBERS_CHANGED, "the node has been added to the shard again");
+            throw new AdminException(AdminError.MEMBERS_CHANGED, "the node has been added to the shard again");
         }
         Optional<String> unconfirmed = group.isPresent()
                 ? retire(group.get(), request.roster().or(group.get()::roster))
@@ -80,8 +80,8 @@ final class ReplicaOperations {
             String why = e.getCause().getMessage();
             Fate fate = e.getCause() instanceof MembershipException failure ? failure.fate() : Fate.PASSING;
             return switch (fate) {
-                case MEMBERS_CHANGED -> throw new AdminException(AdminProtocol.MEMBERS_CHANGED, why);
-                case BUSY, PASSING -> throw new AdminException("BEHIND", why);
+                case MEMBERS_CHANGED -> throw new AdminException(AdminError.MEMBERS_CHANGED, why);
+                case BUSY, PASSING -> throw new AdminException(AdminError.BEHIND, why);
                 case REFUSED, INDETERMINATE -> Optional.of(why);
             };
         }
@@ -90,7 +90,7 @@ final class ReplicaOperations {
     private MultiMasterGroup group(MemberOps.Announce request) {
         return find(request.peer(), request.shard(), request.generation())
                 .orElseThrow(() -> new AdminException(
-                        "UNKNOWN_SHARD", "no such gossip shard '" + request.shard() + "' on this node"));
+                        AdminError.UNKNOWN_SHARD, "no such gossip shard '" + request.shard() + "' on this node"));
     }
 
     private Optional<MultiMasterGroup> find(Optional<PeerId> peer, ShardId shard, long generation) {

@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import java.util.Optional;
 import java.util.Set;
@@ -28,7 +29,7 @@ final class RestoreMarks {
         Optional<BackupOps.Mark> stored = before.map(json -> AdminJson.read(json, BackupOps.Mark.class));
         if (stored.filter(other -> !other.isOfSameRestore(mark) && ownsShard(metadata, other))
                 .isPresent()) {
-            throw new AdminException("EXISTS", "another restore has created shard " + mark.shard());
+            throw new AdminException(AdminError.EXISTS, "another restore has created shard " + mark.shard());
         }
         if (stored.filter(mark::isBefore).isEmpty()) {
             metadata.replace(key, before, Optional.of(AdminJson.write(mark)));

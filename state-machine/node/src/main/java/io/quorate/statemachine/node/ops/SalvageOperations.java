@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
@@ -39,9 +40,6 @@ public final class SalvageOperations {
             AdminOperation.read("salvage.locate", Request.class, Report.class, Access.OPERATOR);
     public static final AdminOperation<Request, Request> FORGET =
             AdminOperation.change("salvage.forget", Request.class, Request.class);
-
-    /** The error for an id that is not known. */
-    public static final String UNKNOWN = "UNKNOWN_REPLICA";
 
     private static final int PAGE_BYTES = 1 << 20;
 
@@ -90,7 +88,8 @@ public final class SalvageOperations {
     /** Returns the error for an id that is not known. */
     public static AdminException unknown(String id) {
         return new AdminException(
-                UNKNOWN, "no replica was set aside as '" + id + "'; 'quorate salvage list' prints the ids");
+                AdminError.UNKNOWN_REPLICA,
+                "no replica was set aside as '" + id + "'; 'quorate salvage list' prints the ids");
     }
 
     private String held(Request request) {
@@ -103,7 +102,7 @@ public final class SalvageOperations {
     private SetAsideReplica copy(Copy request) {
         ShardId name = request.shard();
         Supplier<AdminException> absent =
-                () -> new AdminException("UNKNOWN_SHARD", "no data of shard '" + name + "' on this node");
+                () -> new AdminException(AdminError.UNKNOWN_SHARD, "no data of shard '" + name + "' on this node");
         ShardHost host = node.host().orElseThrow(absent);
         try {
             return host.copyAside(host.find(name).orElseThrow(absent).descriptor(), request.reason())

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardVerification;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -38,17 +39,17 @@ public final class VerifyOperations {
     static LogOps.Verifying answer(ShardHost host, HostedShard replica, LogOps.Verify request) {
         ReplicaComparisons.Verifying running = host.comparisons()
                 .verify(replica.descriptor().groupId(), request.id())
-                .orElseThrow(() -> new AdminException("REFUSED", "the replica is stopped, or holds no data"));
+                .orElseThrow(() -> new AdminException(AdminError.REFUSED, "the replica is stopped, or holds no data"));
         try {
             return new LogOps.Verifying(
                     Optional.empty(), Optional.of(running.result().get(1, TimeUnit.SECONDS)));
         } catch (TimeoutException notYet) {
             return new LogOps.Verifying(Optional.ofNullable(running.progress().get()), Optional.empty());
         } catch (ExecutionException e) {
-            throw new AdminException("FAILED", "the comparison failed: " + e.getCause(), e);
+            throw new AdminException(AdminError.FAILED, "the comparison failed: " + e.getCause(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AdminException("FAILED", "the node is stopping", e);
+            throw new AdminException(AdminError.FAILED, "the node is stopping", e);
         }
     }
 
@@ -111,7 +112,7 @@ public final class VerifyOperations {
         }
         ShardVerification found = answer.result().get();
         if (found.replicas().isEmpty()) {
-            throw new AdminException("REFUSED", "the replica is closed, or waits to be added");
+            throw new AdminException(AdminError.REFUSED, "the replica is closed, or waits to be added");
         }
         return found;
     }

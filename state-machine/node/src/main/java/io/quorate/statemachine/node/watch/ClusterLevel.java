@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.watch;
 
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -26,7 +27,9 @@ public final class ClusterLevel {
                     .featureLevel();
         } catch (AdminException e) {
             throw new AdminException(
-                    "METADATA_UNAVAILABLE", "the cluster's feature level cannot be read: " + e.getMessage(), e);
+                    AdminError.METADATA_UNAVAILABLE,
+                    "the cluster's feature level cannot be read: " + e.getMessage(),
+                    e);
         }
     }
 }

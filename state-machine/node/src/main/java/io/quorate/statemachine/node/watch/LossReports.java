@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ops.LossRecorder;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
@@ -113,7 +114,7 @@ public final class LossReports implements LossRecorder {
         poll();
         if (!saved && unsent.remove(loss.id()) != null) {
             throw new AdminException(
-                    "FAILED", "a possible loss can be stored neither in " + file + " nor in the metadata");
+                    AdminError.FAILED, "a possible loss can be stored neither in " + file + " nor in the metadata");
         }
     }
 
@@ -144,7 +145,7 @@ public final class LossReports implements LossRecorder {
                 withdrawn.remove(id);
             }
         } catch (AdminException e) {
-            if (e.error().equals("UNKNOWN_OPERATION")) {
+            if (e.kind() == AdminError.UNKNOWN_OPERATION) {
                 withdrawn.clear(); // A leader of release 0.3 has stored none of them.
             }
             log.info("cannot update the possible losses in the metadata yet: {}", e.getMessage());
