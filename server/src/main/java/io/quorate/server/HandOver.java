@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
@@ -53,7 +54,7 @@ final class HandOver {
 
     /** Voters among some peers that hold data: who could lead. */
     private static List<Peer> successors(List<Peer> peers) {
-        return peers.stream().filter(peer -> peer.role().holdsData()).toList();
+        return LeaderChoice.forced(peers.stream(), peer -> LeaderChoice.Contender.of(peer, LeaderChoice.Grade.FIT));
     }
 
     boolean hasSuccessors() {

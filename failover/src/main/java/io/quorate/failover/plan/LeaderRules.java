@@ -6,6 +6,7 @@ import io.quorate.failover.detector.ReplicaAssessment;
 import io.quorate.failover.detector.ShardAssessment;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverHold.Cause;
+import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
@@ -127,19 +128,26 @@ final class LeaderRules {
                 .filter(replica -> replica.member().role() == Role.VOTER && !replica.equals(led.leader));
     }
 
+    /** The planner's own order decides between the followers that {@link LeaderChoice} finds equal. */
     private List<Peer> targets(Led led, Predicate<ReplicaAssessment> fit) {
         Comparator<PeerId> order = Comparator.comparing(round.memory::isOnProbation)
                 .thenComparingInt(this::zoneRank)
                 .thenComparingInt(this::load)
                 .thenComparing(peer -> peer);
-        return followers(led)
-                .filter(replica -> fit.test(replica)
-                        && !replica.receivesCheckpoint()
-                        && !round.inMaintenance(replica.member().id()))
-                .sorted(Comparator.comparing((ReplicaAssessment replica) -> !isHealthy(replica))
-                        .thenComparing(replica -> replica.member().id(), order))
+        Stream<ReplicaAssessment> ordered = followers(led)
+                .filter(replica -> !round.inMaintenance(replica.member().id()))
+                .sorted(Comparator.comparing(replica -> replica.member().id(), order));
+        return LeaderChoice.forced(ordered, replica -> LeaderChoice.Contender.of(replica.member(), grade(replica, fit)))
+                .stream()
                 .map(ReplicaAssessment::member)
                 .toList();
+    }
+
+    private LeaderChoice.Grade grade(ReplicaAssessment replica, Predicate<ReplicaAssessment> fit) {
+        if (!fit.test(replica) || replica.receivesCheckpoint()) {
+            return LeaderChoice.Grade.UNFIT;
+        }
+        return isHealthy(replica) ? LeaderChoice.Grade.FIT : LeaderChoice.Grade.LAST_RESORT;
     }
 
     private List<RankedNode> ranking(Led led, List<Peer> targets) {
