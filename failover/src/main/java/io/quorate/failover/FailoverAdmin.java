@@ -6,6 +6,7 @@ import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverPlan;
 import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
+import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Memo;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -118,7 +119,7 @@ public final class FailoverAdmin {
      */
     public RebalanceReport rebalance(boolean dryRun, Consumer<String> progress) {
         RebalanceRun run = new RebalanceRun(calls, this, Memo.inMemory(), progress);
-        return dryRun ? run.preview() : run.runHere(progress);
+        return dryRun ? run.preview() : LocalRun.run(run, progress);
     }
 
     FailoverJson.Rebalancing ask(FailoverJson.Rebalance request) {

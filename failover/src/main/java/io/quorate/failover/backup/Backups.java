@@ -1,7 +1,9 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupException.Reason;
+import io.quorate.failover.procedure.LocalRun;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.Bytes;
@@ -122,11 +124,15 @@ public final class Backups {
 
     static BackupResult restore(ClusterAdmin admin, StoredBackup backup, RestoreOptions options, BackupReport report) {
         BackupRestore restore = new BackupRestore(admin, backup, options, report);
+        RestoreAbort abort =
+                new RestoreAbort(NodeModules.calls(admin), backup.manifest().id(), options.shards());
+        LocalRun.run(new RestoreProcedure(() -> restore, abort, () -> {}, Backups::take), line -> {});
+        return restore.result();
+    }
+
+    private static void take(BackupSteps.Step step) {
         try {
-            for (BackupSteps.Step step : restore.plan()) {
-                step.run();
-            }
-            return restore.result();
+            step.run();
         } catch (IOException e) {
             throw new BackupException(Reason.FAILED, BackupRestore.unfinished(e), e);
         }

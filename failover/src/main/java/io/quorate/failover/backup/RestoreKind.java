@@ -108,7 +108,8 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
         return new RestoreProcedure(
                 () -> restore(arguments, connections),
                 new RestoreAbort(NodeModules.calls(connections.here()), arguments.backup(), arguments.shards()),
-                () -> release(arguments, connections));
+                () -> release(arguments, connections),
+                step -> BackupSteps.run(step, BackupRestore::unfinished));
     }
 
     /** An abort must end even if the place hangs, so it waits only briefly. The hold then ends with its time. */

@@ -6,6 +6,7 @@ import io.quorate.failover.procedure.Procedure;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Takes the steps of a {@link BackupRestore}. A new instance plans again from the marks in the metadata. */
@@ -13,14 +14,18 @@ final class RestoreProcedure implements Procedure<Result> {
     private final Supplier<BackupRestore> opening;
     private final RestoreAbort abort;
     private final Runnable release;
+    private final Consumer<BackupSteps.Step> taking;
     private final Deque<BackupSteps.Step> steps = new ArrayDeque<>();
     private Optional<BackupRestore> restore = Optional.empty();
 
     /**
      * @param opening reads the manifest; an abort does not call it, and so needs no place
      * @param release tries to end the hold on the backup
+     * @param taking runs a step, and throws its failure in the form that the runner's caller expects
      */
-    RestoreProcedure(Supplier<BackupRestore> opening, RestoreAbort abort, Runnable release) {
+    RestoreProcedure(
+            Supplier<BackupRestore> opening, RestoreAbort abort, Runnable release, Consumer<BackupSteps.Step> taking) {
+        this.taking = taking;
         this.release = release;
         this.opening = opening;
         this.abort = abort;
@@ -29,13 +34,13 @@ final class RestoreProcedure implements Procedure<Result> {
     @Override
     public NextStep<Result> next(long nowNanos) {
         if (restore.isEmpty()) {
-            BackupSteps.run(this::plan, BackupRestore::unfinished);
+            taking.accept(this::plan);
         }
         if (steps.isEmpty()) {
             return new NextStep.Done<>(
                     BackupSteps.resultOf(restore.orElseThrow().result(), "restored"));
         }
-        return BackupSteps.act(() -> steps.remove().run(), BackupRestore::unfinished);
+        return new NextStep.Act<>("", () -> taking.accept(steps.remove()));
     }
 
     private void plan() {

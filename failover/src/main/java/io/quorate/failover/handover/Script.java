@@ -24,6 +24,11 @@ final class Script implements Procedure<HandOverReport> {
         this.abort = Work.read(abort);
     }
 
+    /** Returns one that is only ever aborted. */
+    static Script undoing(Supplier<Work> abort) {
+        return new Script(abort, abort);
+    }
+
     @Override
     public NextStep<HandOverReport> next(long nowNanos) {
         return next(forward, nowNanos);
@@ -99,7 +104,8 @@ final class Script implements Procedure<HandOverReport> {
     }
 
     /** Continues with the innermost recovery for this failure, and throws the failure if there is none. */
-    void recover(RuntimeException failure) {
+    @Override
+    public void recover(RuntimeException failure) {
         while (!remaining.isEmpty()) {
             if (remaining.pop() instanceof Work.Recovery recovery
                     && recovery.failure().isInstance(failure)) {

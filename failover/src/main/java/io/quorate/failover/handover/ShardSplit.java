@@ -14,6 +14,7 @@ import static io.quorate.failover.handover.Work.read;
 import static io.quorate.failover.handover.Work.say;
 import static io.quorate.failover.handover.Work.timed;
 
+import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
@@ -89,12 +90,12 @@ public final class ShardSplit {
 
     /** Begins or continues the split. */
     public HandOverReport run(Request request) {
-        return ScriptLoop.run(() -> forward(request), progress);
+        return LocalRun.run(procedure(request), progress);
     }
 
     /** Undoes a split whose shard is not sealed yet, and says what it did. */
     public String abort() {
-        return ScriptLoop.abort(new SplitAbort(cluster, source.id)::work, progress);
+        return LocalRun.abort(Script.undoing(new SplitAbort(cluster, source.id)::work), progress);
     }
 
     /**

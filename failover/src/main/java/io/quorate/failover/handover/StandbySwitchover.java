@@ -13,6 +13,7 @@ import static io.quorate.failover.handover.Work.say;
 import static io.quorate.failover.handover.Work.timed;
 
 import io.quorate.failover.ArbiterSettings;
+import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Procedure;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
@@ -86,12 +87,12 @@ public final class StandbySwitchover {
 
     /** Begins or continues the switchover. */
     public HandOverReport run(Request request) {
-        return ScriptLoop.run(() -> forward(request), progress);
+        return LocalRun.run(procedure(request), progress);
     }
 
     /** Undoes a switchover that is not committed, or forgets one after either side was promoted. Says what it did. */
     public String abort() {
-        return ScriptLoop.abort(this::backward, progress);
+        return LocalRun.abort(Script.undoing(this::backward), progress);
     }
 
     /** Returns {@link #run} and {@link #abort} as steps, which carry the progress lines. */

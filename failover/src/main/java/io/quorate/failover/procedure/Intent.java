@@ -70,6 +70,14 @@ public record Intent(
         return AdminJson.read(json, Intent.class);
     }
 
+    /** Returns the lines that are new to a reader who has seen this many. */
+    static List<String> linesAfter(OperationStatus status, long seen) {
+        List<String> lines = status.progress();
+        return lines.stream()
+                .skip(Math.max(0, lines.size() - (status.progressCount() - seen)))
+                .toList();
+    }
+
     ObjectNode write() {
         return AdminJson.write(this);
     }

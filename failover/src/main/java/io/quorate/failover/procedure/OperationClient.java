@@ -157,10 +157,7 @@ public final class OperationClient {
                 break;
             }
             now = poll(now, Duration.ofNanos(POLLS.pause(poll)));
-            List<String> lines = now.progress();
-            lines.stream()
-                    .skip(Math.max(0, lines.size() - (now.progressCount() - shown)))
-                    .forEach(progress);
+            Intent.linesAfter(now, shown).forEach(progress);
             shown = now.progressCount();
         }
         return now;

@@ -52,6 +52,18 @@ public final class ProcedureRunner implements AutoCloseable {
 
     /** A monotonic clock, and the time of day for the record. */
     public interface Time {
+        Time REAL = new Time() {
+            @Override
+            public long nanos() {
+                return System.nanoTime();
+            }
+
+            @Override
+            public long millis() {
+                return System.currentTimeMillis();
+            }
+        };
+
         long nanos();
 
         long millis();
@@ -63,6 +75,9 @@ public final class ProcedureRunner implements AutoCloseable {
 
         /** Returns whether any of them may have changed the cluster. */
         boolean mayHaveChanged();
+
+        /** Hears of each failure of a procedure, before the runner decides whether to try again. */
+        default void failed(RuntimeException cause) {}
 
         /** Frees what the last one used. */
         void release();
@@ -146,10 +161,12 @@ public final class ProcedureRunner implements AutoCloseable {
             toOpen.ifPresent(intent -> procedure = Optional.of(procedures.open(intent, this::note)));
             Procedure<Result> current = procedure.orElseThrow();
             return take(aborting ? current.nextOfAbort(time.nanos()) : current.next(time.nanos()));
-        } catch (AdminException e) {
-            return fail(e);
         } catch (RuntimeException e) {
-            return fail(new AdminException(AdminError.INTERNAL, "internal error: " + e, e));
+            procedures.failed(e);
+            return fail(
+                    e instanceof AdminException named
+                            ? named
+                            : new AdminException(AdminError.INTERNAL, "internal error: " + e, e));
         }
     }
 

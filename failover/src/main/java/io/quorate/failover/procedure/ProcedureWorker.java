@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The thread on which a node runs one operation, and the runner's ports. Other threads may start, wake and stop it. */
-final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Time, ProcedureRunner.Procedures {
+final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Procedures {
     private static final Logger log = LoggerFactory.getLogger(ProcedureWorker.class);
 
     /** The timeout of calls once the caller's own has passed. */
@@ -47,7 +47,7 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
         this.intents = intents;
         this.id = id;
         this.kind = kind;
-        this.runner = new ProcedureRunner(node.self().node().value(), this, this, this);
+        this.runner = new ProcedureRunner(node.self().node().value(), this, ProcedureRunner.Time.REAL, this);
         this.thread = node.threads().task("operation " + id, Stop.FINISH, this::run);
     }
 
@@ -159,16 +159,6 @@ final class ProcedureWorker implements ProcedureRunner.Store, ProcedureRunner.Ti
             throw new AdminException(
                     AdminError.DEPOSED, "node " + node.self().node() + " no longer runs operation " + id);
         }
-    }
-
-    @Override
-    public long nanos() {
-        return System.nanoTime();
-    }
-
-    @Override
-    public long millis() {
-        return System.currentTimeMillis();
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.quorate.failover.rejoin;
 
+import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.OperationStatus.Result;
@@ -9,7 +10,6 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
-import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -74,25 +74,7 @@ public final class StandbyRejoin implements Procedure<Result> {
 
     /** Takes all steps in the calling thread. */
     public Result run(Consumer<String> progress) {
-        NextStep<Result> last = null;
-        while (result.isEmpty()) {
-            NextStep<Result> step = next(System.nanoTime());
-            if (step instanceof NextStep.Act<Result> act) {
-                progress.accept(act.progress());
-                act.change().run();
-            } else if (step instanceof NextStep.Wait<Result> wait) {
-                if (!wait.equals(last)) {
-                    progress.accept(wait.progress());
-                }
-                Attempts.rest(Duration.ofNanos(wait.nanos()), "the rejoin of shard " + shard);
-            } else if (step instanceof NextStep.Done<Result> || step instanceof NextStep.Undone<Result>) {
-                throw new IllegalStateException("ended without a result: " + step);
-            } else {
-                throw new AssertionError("unhandled: " + step);
-            }
-            last = step;
-        }
-        return result.get();
+        return LocalRun.run(this, progress);
     }
 
     /** The admin's timeout limits each wait. */

@@ -5,6 +5,7 @@ import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnCluster;
 import io.quorate.failover.operations.RepairOptions;
 import io.quorate.failover.operations.RepairReport;
+import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Memo;
 import io.quorate.failover.procedure.kinds.RepairProcedure;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -67,9 +68,8 @@ public final class RepairCommand extends OnCluster implements Callable<Integer> 
 
     private Optional<RepairReport> repair(ClusterAdmin admin) {
         RepairOptions options = new RepairOptions(Optional.ofNullable(shard), Optional.ofNullable(node), scrub);
-        Supplier<RepairReport> here =
-                () -> new RepairProcedure(admin, options, dryRun, Memo.inMemory(), output()::progress)
-                        .runHere(output()::progress);
+        Supplier<RepairReport> here = () -> LocalRun.run(
+                new RepairProcedure(admin, options, dryRun, Memo.inMemory(), output()::progress), output()::progress);
         if (dryRun) {
             return Optional.of(here.get());
         }

@@ -26,13 +26,13 @@ final class HandOverProcedure implements Procedure<Result> {
 
     @Override
     public NextStep<Result> next(long nowNanos) {
-        return Reported.convert(steps.next(nowNanos), result);
+        return steps.next(nowNanos).map(result);
     }
 
     @Override
     public NextStep<Result> nextOfAbort(long nowNanos) {
         if (checked) {
-            return Reported.convert(steps.nextOfAbort(nowNanos), result);
+            return steps.nextOfAbort(nowNanos).map(result);
         }
         if (complete.getAsBoolean()) {
             throw new AdminException(AdminError.REFUSED, "the writes have been handed over, and that cannot be undone");

@@ -23,28 +23,14 @@ final class Reported<R> implements Procedure<Result> {
     @Override
     public NextStep<Result> next(long nowNanos) {
         calls = Math.min(calls + 1, 3);
-        return calls == 2 ? new NextStep.Wait<>(beginning, 0) : convert(steps.next(nowNanos), result);
+        return calls == 2
+                ? new NextStep.Wait<>(beginning, 0)
+                : steps.next(nowNanos).map(result);
     }
 
     @Override
     public NextStep<Result> nextOfAbort(long nowNanos) {
-        return convert(steps.nextOfAbort(nowNanos), result);
-    }
-
-    static <R> NextStep<Result> convert(NextStep<R> step, Function<R, Result> result) {
-        if (step instanceof NextStep.Act<R> act) {
-            return new NextStep.Act<>(act.progress(), act.change());
-        }
-        if (step instanceof NextStep.Wait<R> wait) {
-            return new NextStep.Wait<>(wait.progress(), wait.nanos());
-        }
-        if (step instanceof NextStep.Done<R> done) {
-            return new NextStep.Done<>(result.apply(done.result()));
-        }
-        if (step instanceof NextStep.Undone<R> undone) {
-            return new NextStep.Undone<>(undone.message());
-        }
-        throw new AssertionError("unhandled: " + step);
+        return steps.nextOfAbort(nowNanos).map(result);
     }
 
     /** Returns the result of an operation that ends with whatever it could do. */
