@@ -13,8 +13,7 @@
   <description>Health monitoring, and a planner that moves leaders and replaces failed replicas</description>
 
   <dependencies>
-    <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-operations</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
-    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>

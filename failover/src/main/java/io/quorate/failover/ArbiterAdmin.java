@@ -4,8 +4,9 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.arbiter.core.GuardStage;
+import io.quorate.failover.calls.ArbiterCalls;
+import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -41,23 +42,17 @@ public final class ArbiterAdmin {
      * @return the status once it has no problems, or at the timeout
      */
     public ArbiterStatus set(ShardId primary, ArbiterSettings settings) {
-        long deadline = calls.deadline();
-        long millis = settings.promoteAfter().toMillis();
-        ArbiterProtocol.Setup arguments =
-                new ArbiterProtocol.Setup(primary, settings.shard(), settings.slot(), millis, settings.addresses());
-        calls.onLeader(primary, ArbiterProtocol.SET, arguments, deadline);
-        return Attempts.settled(
-                        deadline,
-                        "the first leases",
-                        () -> status(primary),
-                        status -> status.isEmpty() || status.get().problems().isEmpty())
-                .orElseThrow(() -> new AdminException(
-                        AdminError.CONFLICT, "the arbiter of shard " + primary + " was removed meanwhile"));
+        HandOverPlan.Arbiter arbiter = new HandOverPlan.Arbiter(
+                settings.addresses(),
+                settings.shard(),
+                settings.slot(),
+                settings.promoteAfter().toMillis());
+        return new ArbiterCalls(calls).set(primary, arbiter, () -> status(primary), ArbiterStatus::problems);
     }
 
     /** Returns the state of a primary or a standby; empty if it has no arbiter. */
     public Optional<ArbiterStatus> status(ShardId shard) {
-        ArbiterProtocol.Status answer = calls.onLeader(ArbiterProtocol.STATUS, new ArbiterProtocol.Query(shard, true));
+        ArbiterProtocol.Status answer = calls.onLeader(ArbiterProtocol.STATUS, new ArbiterCalls.Query(shard, true));
         return answer.stage()
                 .map(stage -> new ArbiterStatus(
                         state(stage, answer),
@@ -73,12 +68,12 @@ public final class ArbiterAdmin {
 
     /** Removes the arbiter, at either side; the other side follows. A primary needs an answer from its standby or from its arbiter. */
     public void remove(ShardId shard) {
-        calls.onLeader(ArbiterProtocol.REMOVE, new ArbiterProtocol.Remove(shard, false));
+        calls.onLeader(ArbiterCalls.REMOVE, new ArbiterCalls.Remove(shard, false));
     }
 
     /** As {@link #remove}, but a primary needs no answer. If its standby was or will be promoted, both sides take writes. */
     public void forceRemove(ShardId shard) {
-        calls.onLeader(ArbiterProtocol.REMOVE, new ArbiterProtocol.Remove(shard, true));
+        calls.onLeader(ArbiterCalls.REMOVE, new ArbiterCalls.Remove(shard, true));
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.quorate.failover;
 
+import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
@@ -8,14 +9,11 @@ import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.failover.plan.FailoverStatus;
 import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Memo;
-import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
-import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
-import io.quorate.topology.ShardId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -28,14 +26,16 @@ import java.util.function.UnaryOperator;
  */
 public final class FailoverAdmin {
     private final ClusterCalls calls;
+    private final PolicyCalls planner;
 
-    private FailoverAdmin(ClusterCalls calls) {
-        this.calls = calls;
+    private FailoverAdmin(ClusterAdmin admin) {
+        this.calls = NodeModules.calls(admin);
+        this.planner = new PolicyCalls(admin);
     }
 
     /** Returns an instance that uses the connections and the timeout of a {@link ClusterAdmin}, for as long as that is open. */
     public static FailoverAdmin of(ClusterAdmin admin) {
-        return new FailoverAdmin(NodeModules.calls(admin));
+        return new FailoverAdmin(admin);
     }
 
     /** Enables failover, which replaces members that have failed for the given time. The rest of the policy stays. */
@@ -74,18 +74,8 @@ public final class FailoverAdmin {
     }
 
     private FailoverPolicy update(UnaryOperator<FailoverPolicy> change, Optional<NodeId> node) {
-        long deadline = calls.deadline();
-        return calls.eventually(deadline, "the change of the failover policy", () -> {
-            FailoverJson.Policy before = call(FailoverModule.STATUS, FailoverJson.Query.of(0), deadline)
-                    .policy();
-            FailoverJson.Policy after = FailoverJson.write(change.apply(before.value()));
-            if (after.rebalance() && !before.rebalance()) {
-                // A leader of an earlier release refuses this call, but would ignore the setting.
-                call(FailoverModule.SPACE, AdminOperation.EMPTY, deadline);
-            }
-            return call(FailoverModule.SET_POLICY, new FailoverJson.SetPolicy(node, before, after), deadline)
-                    .value();
-        });
+        return FailoverJson.valueOf(
+                planner.update(before -> FailoverJson.write(change.apply(FailoverJson.valueOf(before))), node));
     }
 
     public FailoverPolicy policy() {
@@ -94,12 +84,12 @@ public final class FailoverAdmin {
 
     /** Returns the policy, what the planner is doing, and what holds it back. */
     public FailoverStatus status() {
-        return read(FailoverModule.STATUS, FailoverJson.Query.of(0)).value();
+        return planner.read(FailoverModule.STATUS, PolicyCalls.Query.of(0)).value();
     }
 
     /** Returns what the planner would do now if failover were enabled and the cluster not in maintenance. Changes nothing. */
     public FailoverPlan plan() {
-        return read(FailoverModule.PLAN, FailoverJson.Query.of(0)).value();
+        return planner.read(FailoverModule.PLAN, PolicyCalls.Query.of(0)).value();
     }
 
     /** Returns the newest decisions, oldest first. The cluster keeps 250 moves of leaders and 250 other decisions. */
@@ -107,7 +97,7 @@ public final class FailoverAdmin {
         if (limit < 1) {
             throw new IllegalArgumentException("limit < 1: " + limit);
         }
-        return read(FailoverModule.HISTORY, FailoverJson.Query.of(limit)).value();
+        return planner.read(FailoverModule.HISTORY, PolicyCalls.Query.of(limit)).value();
     }
 
     /**
@@ -123,27 +113,6 @@ public final class FailoverAdmin {
     }
 
     FailoverJson.Rebalancing ask(FailoverJson.Rebalance request) {
-        return read(FailoverModule.REBALANCE, request);
-    }
-
-    private <Q, R> R read(AdminOperation<Q, R> operation, Q arguments) {
-        long deadline = calls.deadline();
-        return calls.eventually(deadline, "'" + operation + "'", () -> call(operation, arguments, deadline));
-    }
-
-    private <Q, R> R call(AdminOperation<Q, R> operation, Q arguments, long deadline) {
-        String leader = calls.locateLeader(ShardId.METADATA, List.of()).address();
-        try {
-            return calls.call(leader, operation, arguments, ClusterCalls.remaining(deadline));
-        } catch (AdminException e) {
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-            throw new AdminException(
-                    AdminError.UNSUPPORTED,
-                    "the metadata leader at " + leader
-                            + " does not run failover: it is stopping, is of an older version, or is embedded without Failover.start",
-                    e);
-        }
+        return planner.read(FailoverModule.REBALANCE, request);
     }
 }

@@ -17,7 +17,17 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Asks the planner for one move after another, and follows them. Blocking; one thread owns it. API: internal. */
+/**
+ * Spreads the voters over the nodes. Blocking; one thread owns it. API: internal.
+ *
+ * <ol>
+ *   <li>Ask the planner for a move. The planner finishes that move even after a crash of this procedure.
+ *   <li>Follow it, and note its end in the memo.
+ *   <li>Repeat until the planner has no move left.
+ * </ol>
+ *
+ * <p>There is no point of no return, but an abort keeps the moves that have begun.
+ */
 public final class RebalanceRun implements Procedure<RebalanceReport> {
     private static final Duration POLL = Duration.ofMillis(250);
     /** Health reports take this long to show a node or a shard that has just started. */

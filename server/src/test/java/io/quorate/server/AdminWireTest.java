@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.failover.arbiter.ArbiterProtocol;
 import io.quorate.failover.backup.PlaceOps;
 import io.quorate.failover.backup.ScheduleOps;
+import io.quorate.failover.calls.ArbiterCalls;
+import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
 import io.quorate.failover.rejoin.RejoinModule;
@@ -69,6 +71,8 @@ class AdminWireTest {
             FailoverModule.class,
             OperationOps.class,
             ArbiterProtocol.class,
+            ArbiterCalls.class,
+            PolicyCalls.class,
             SupportOps.class);
 
     private record Message(String name, ObjectNode json) {}

@@ -18,6 +18,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.wal.apply.SessionLimits;
@@ -195,7 +196,7 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("io.quorate..")
                     .and(not(resideInAnyPackage(PURE)))
                     .and(not(resideInAPackage("io.quorate.statemachine.store")))
-                    .and(not(belongToAnyOf(EntryFrames.class, QueryResult.class))));
+                    .and(not(belongToAnyOf(EntryFrames.class, QueryResult.class, LeaderChoice.class))));
 
     @ArchTest
     static final ArchRule boundsOfWriterSessionsAreThoseOfTheFeatureLevelAndNoSetting = noClasses()

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
-import io.quorate.failover.arbiter.ArbiterProtocol;
+import io.quorate.failover.calls.ArbiterCalls;
 import io.quorate.failover.handover.ShardSplit;
 import io.quorate.failover.handover.StandbySwitchover;
 import io.quorate.statemachine.client.ClientConfig;
@@ -286,7 +286,7 @@ class HandOverTest {
                 // A runner that was replaced during the switchover may deliver its release of the arbiter only now.
                 int former = atB.typed().leader(ORDERS).life().orElseThrow() - 1;
                 List.of(atA, atB).forEach(site -> NodeModules.calls(site)
-                        .onLeader(ArbiterProtocol.REMOVE, new ArbiterProtocol.Remove(ORDERS, false, former)));
+                        .onLeader(ArbiterCalls.REMOVE, new ArbiterCalls.Remove(ORDERS, false, former)));
                 assertThat(two.atB("standby list orders")).contains("LEASED", "writes wait for it", "third", "archive");
                 List.of(a, b).forEach(HandOverTest::awaitHealthy);
 

@@ -30,6 +30,9 @@ final class UserProject {
             "state-machine/raft",
             "state-machine/cluster",
             "state-machine/node",
+            "procedure",
+            "backup",
+            "operations",
             "failover",
             "server");
 

@@ -9,6 +9,7 @@ import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.TakeoverCore;
 import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.failover.calls.ArbiterCalls;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.node.ops.ModuleContext;
@@ -35,8 +36,8 @@ public final class ArbiterModule implements NodeModule {
         standby = new StandbyRequests(duties, node.connector());
 
         node.serve(ArbiterProtocol.STATUS, call -> status(led(call)));
-        node.serve(ArbiterProtocol.SET, call -> setup.set(led(call), call));
-        node.serve(ArbiterProtocol.REMOVE, call -> remove(led(call), call));
+        node.serve(ArbiterCalls.SET, call -> setup.set(led(call), call));
+        node.serve(ArbiterCalls.REMOVE, call -> remove(led(call), call));
         node.serve(ArbiterProtocol.TAKE_OVER, call -> standby.takeOver(led(call)));
 
         node.serve(ArbiterProtocol.STANDBY_POLL, call -> standby.poll(led(call), call));
@@ -69,7 +70,7 @@ public final class ArbiterModule implements NodeModule {
         return ArbiterStore.update(led(arguments).replica(), arguments.id(), rule);
     }
 
-    private Empty remove(GuardedShard shard, ArbiterProtocol.Remove request) {
+    private Empty remove(GuardedShard shard, ArbiterCalls.Remove request) {
         // The terms are read first, so they cannot be those that the shard was given in a later timeline.
         Optional<GuardTerms> present = shard.confirmedTerms();
         if (request.untilTimeline() > 0 && shard.standing().history().life() > request.untilTimeline()) {

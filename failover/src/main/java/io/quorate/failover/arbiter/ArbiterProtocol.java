@@ -8,6 +8,7 @@ import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.PrimaryBeat;
 import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.failover.calls.ArbiterCalls.Query;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
@@ -28,10 +29,6 @@ import java.util.concurrent.ExecutionException;
 /** The admin operations of this package. Each names a {@code shard} and goes to its leader. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class ArbiterProtocol {
-    /** From an operator to the primary. */
-    public static final AdminOperation<Setup, Empty> SET = change("arbiter.set", Setup.class, Empty.class);
-    /** From an operator to either side. */
-    public static final AdminOperation<Remove, Empty> REMOVE = change("arbiter.remove", Remove.class, Empty.class);
     /** From an operator to either side. */
     public static final AdminOperation<Query, Status> STATUS =
             read("arbiter.status", Query.class, Status.class, Access.STATUS);
@@ -64,20 +61,6 @@ public final class ArbiterProtocol {
     static final Duration POLL_TIMEOUT = Duration.ofSeconds(2);
 
     static final Duration CHANGE_TIMEOUT = Duration.ofSeconds(5);
-
-    public record Setup(
-            ShardId shard, ShardId arbiterShard, String slot, long promoteAfterMillis, List<String> addresses)
-            implements ShardRequest {}
-
-    /** @param untilTimeline if not 0, a shard in a later timeline keeps its arbiter; release 0.3 ignores this */
-    public record Remove(
-            ShardId shard, @IfSet boolean force, @IfSet int untilTimeline) implements ShardRequest {
-        public Remove(ShardId shard, boolean force) {
-            this(shard, force, 0);
-        }
-    }
-
-    public record Query(ShardId shard, boolean dryRun) implements ShardRequest {}
 
     /** All components are empty if the shard has no arbiter. Only a standby reports the last two. */
     public record Status(

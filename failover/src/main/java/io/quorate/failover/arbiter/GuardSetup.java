@@ -9,6 +9,7 @@ import io.quorate.failover.arbiter.core.GuardStage;
 import io.quorate.failover.arbiter.core.GuardTerms;
 import io.quorate.failover.arbiter.core.RemoteShard;
 import io.quorate.failover.arbiter.core.Vote;
+import io.quorate.failover.calls.ArbiterCalls;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
@@ -40,7 +41,7 @@ final class GuardSetup {
     }
 
     /** The primary takes its guard last, when both other sites can grant leases. No claim succeeds before its first heartbeat. */
-    synchronized Empty set(GuardedShard shard, ArbiterProtocol.Setup request) {
+    synchronized Empty set(GuardedShard shard, ArbiterCalls.Setup request) {
         Optional<GuardTerms> present = shard.confirmedTerms();
         GuardTerms terms = newTerms(shard, request);
         Bytes history = shard.standing().history().encode();
@@ -62,7 +63,7 @@ final class GuardSetup {
         return EMPTY;
     }
 
-    private GuardTerms newTerms(GuardedShard shard, ArbiterProtocol.Setup request) {
+    private GuardTerms newTerms(GuardedShard shard, ArbiterCalls.Setup request) {
         String slot = request.slot();
         ShipTarget target = checkedTarget(shard, slot);
         List<String> addresses = request.addresses();

@@ -1,5 +1,6 @@
 package io.quorate.failover.execute;
 
+import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.detector.HealthCause;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
@@ -157,7 +158,7 @@ final class AutomaticRepair {
     }
 
     private static FailoverStatus status(ClusterCalls calls) {
-        return calls.onMetadata(FailoverModule.STATUS, FailoverJson.Query.of(0)).value();
+        return calls.onMetadata(FailoverModule.STATUS, PolicyCalls.Query.of(0)).value();
     }
 
     /** A replacement that the planner has begun comes first. */

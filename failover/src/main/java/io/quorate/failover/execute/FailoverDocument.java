@@ -2,6 +2,7 @@ package io.quorate.failover.execute;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
@@ -34,7 +35,7 @@ record FailoverDocument(FailoverPolicy policy, FailoverLedger ledger, long leade
 
     private record Stored(
             int version,
-            FailoverJson.Policy policy,
+            StoredPolicy policy,
             long leaderMoves,
             long otherChanges,
             long lastId,
@@ -54,7 +55,8 @@ record FailoverDocument(FailoverPolicy policy, FailoverLedger ledger, long leade
         Map<ShardId, FailoverDecision> open = new HashMap<>();
         stored.open().forEach(decision -> open.put(decision.action().shard().orElseThrow(), decision.value()));
         FailoverLedger ledger = new FailoverLedger(stored.lastId(), open, stored.stale(), stored.rebuilding());
-        return new FailoverDocument(stored.policy().value(), ledger, stored.leaderMoves(), stored.otherChanges());
+        return new FailoverDocument(
+                FailoverJson.valueOf(stored.policy()), ledger, stored.leaderMoves(), stored.otherChanges());
     }
 
     ObjectNode write() {

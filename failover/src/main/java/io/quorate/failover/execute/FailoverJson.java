@@ -2,6 +2,7 @@ package io.quorate.failover.execute;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverDecision;
@@ -28,19 +29,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** The JSON form of the planner's records, which is the same in the metadata, in calls and in the output of commands. */
 @SuppressWarnings("checkstyle:MissingJavadocType") // The operation that uses a record explains it.
 public final class FailoverJson {
     private FailoverJson() {}
-
-    /** @param limit the number of decisions, for the history */
-    public record Query(@IfSet boolean dryRun, @IfSet int limit) {
-        public static Query of(int limit) {
-            return new Query(true, limit);
-        }
-    }
 
     /** @param after asks for the moves whose decisions have a higher id */
     public record Rebalance(@IfSet boolean dryRun, Optional<Long> after, List<RebalanceOrder.Place> barred) {}
@@ -50,29 +43,12 @@ public final class FailoverJson {
 
     public record BegunMove(long id, ReplicaMove move, Peer target, Outcome outcome, String detail) {}
 
-    public record SetPolicy(Optional<NodeId> node, Policy expected, Policy policy) {}
-
-    public record Policy(
-            boolean enabled,
-            boolean paused,
-            long replaceAfterMillis,
-            int maxFailed,
-            boolean balanceLeaders,
-            List<String> preferredZones,
-            Set<NodeId> spares,
-            Set<NodeId> maintenance,
-            @IfSet boolean rebalance) {
-        public FailoverPolicy value() {
-            Duration after = Duration.ofMillis(replaceAfterMillis);
-            return DescriptorJson.parse(() -> new FailoverPolicy(
-                    enabled, paused, after, maxFailed, balanceLeaders, preferredZones, spares, maintenance, rebalance));
-        }
-    }
-
     public record Status(
-            NodeId planner, Policy policy, @JsonUnwrapped Plan plan) {
+            NodeId planner,
+            StoredPolicy policy,
+            @JsonUnwrapped Plan plan) {
         public FailoverStatus value() {
-            return new FailoverStatus(policy.value(), planner, plan.value());
+            return new FailoverStatus(valueOf(policy), planner, plan.value());
         }
     }
 
@@ -121,8 +97,21 @@ public final class FailoverJson {
         }
     }
 
-    public static Policy write(FailoverPolicy policy) {
-        return new Policy(
+    public static FailoverPolicy valueOf(StoredPolicy policy) {
+        return DescriptorJson.parse(() -> new FailoverPolicy(
+                policy.enabled(),
+                policy.paused(),
+                Duration.ofMillis(policy.replaceAfterMillis()),
+                policy.maxFailed(),
+                policy.balanceLeaders(),
+                policy.preferredZones(),
+                policy.spares(),
+                policy.maintenance(),
+                policy.rebalance()));
+    }
+
+    public static StoredPolicy write(FailoverPolicy policy) {
+        return new StoredPolicy(
                 policy.enabled(),
                 policy.paused(),
                 policy.replaceAfter().toMillis(),
@@ -135,7 +124,7 @@ public final class FailoverJson {
     }
 
     public static FailoverPolicy readPolicy(JsonNode json) {
-        return AdminJson.read(json, Policy.class).value();
+        return valueOf(AdminJson.read(json, StoredPolicy.class));
     }
 
     public static Status write(FailoverStatus status) {

@@ -4,12 +4,13 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
+import io.quorate.failover.calls.PolicyCalls;
+import io.quorate.failover.calls.PolicyCalls.Query;
+import io.quorate.failover.calls.PolicyCalls.SetPolicy;
+import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.execute.FailoverJson.Decision;
 import io.quorate.failover.execute.FailoverJson.History;
 import io.quorate.failover.execute.FailoverJson.Plan;
-import io.quorate.failover.execute.FailoverJson.Policy;
-import io.quorate.failover.execute.FailoverJson.Query;
-import io.quorate.failover.execute.FailoverJson.SetPolicy;
 import io.quorate.failover.execute.FailoverJson.Status;
 import io.quorate.failover.monitor.HealthSource;
 import io.quorate.failover.plan.FailoverDecision;
@@ -46,9 +47,6 @@ public final class FailoverModule implements NodeModule {
             read("failover.history", Query.class, History.class, Access.STATUS);
 
     /** Compares and sets the policy. The node, if there is one, must be registered. */
-    public static final AdminOperation<SetPolicy, Policy> SET_POLICY =
-            change("failover.policy", SetPolicy.class, Policy.class);
-
     /** Adds a decision to the history, for a planner that may have given up its leadership by that decision. */
     public static final AdminOperation<Decision, Empty> RECORD = change("failover.record", Decision.class, Empty.class);
 
@@ -97,7 +95,7 @@ public final class FailoverModule implements NodeModule {
                     loop.preview(now, now.policy().withEnabled(true).withPaused(false)));
         });
         node.serve(HISTORY, request -> FailoverJson.writeHistory(store.read().history(request.limit())));
-        node.serve(SET_POLICY, request -> setPolicy(store, request));
+        node.serve(PolicyCalls.SET_POLICY, request -> setPolicy(store, request));
         node.serve(RECORD, request -> {
             FailoverDecision decision = request.value();
             store.update(now -> now.apply(now.ledger().note(decision)));
@@ -116,9 +114,9 @@ public final class FailoverModule implements NodeModule {
         ticked.forEach((name, work) -> PeriodicWork.start(timer, name, work, TICK_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    private static Policy setPolicy(FailoverStore store, SetPolicy request) {
-        FailoverPolicy expected = request.expected().value();
-        FailoverPolicy wanted = request.policy().value();
+    private static StoredPolicy setPolicy(FailoverStore store, SetPolicy request) {
+        FailoverPolicy expected = FailoverJson.valueOf(request.expected());
+        FailoverPolicy wanted = FailoverJson.valueOf(request.policy());
         store.update(now -> {
             request.node().ifPresent(now::checkKnown);
             // A caller of an earlier release neither sees nor changes the setting for rebalancing.

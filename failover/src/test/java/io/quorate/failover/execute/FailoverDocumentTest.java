@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.plan.ClusterInventory;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverAction.Kind;
 import io.quorate.failover.plan.FailoverAction.Purpose;
 import io.quorate.failover.plan.FailoverDecision;
 import io.quorate.failover.plan.FailoverLedger;
+import io.quorate.failover.plan.FailoverPolicy;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Generation;
 import io.quorate.topology.NodeId;
@@ -22,6 +24,10 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class FailoverDocumentTest {
+    @Test
+    void backupsAndOperationsKnowTheSameDefaultPolicy() {
+        assertThat(FailoverJson.valueOf(StoredPolicy.DEFAULT)).isEqualTo(FailoverPolicy.DEFAULT);
+    }
     /** Version 1 as clusters have stored it. Never change it. */
     private static final String STORED = """
             {"version":1,"policy":{"enabled":true,"paused":false,"replaceAfterMillis":90000,"maxFailed":2,"balanceLeaders":true,\

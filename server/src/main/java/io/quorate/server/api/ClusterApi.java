@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import io.quorate.failover.backup.PlaceOps;
 import io.quorate.failover.backup.ScheduleOps;
+import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.procedure.OperationOps;
 import io.quorate.server.http.HttpCall;
@@ -168,28 +169,28 @@ public final class ClusterApi implements NodeModule {
                 status("losses", LossOps.LIST, LossApi::list, ApiInput.TIMEOUT),
                 admin("DELETE", "losses/{loss}", LossOps.CLEAR, LossApi::acknowledge, ApiInput.CONFIRM),
                 status("planner", FailoverModule.STATUS, PlannerApi::status, ApiInput.TIMEOUT),
-                admin("PATCH", "planner", FailoverModule.SET_POLICY, PlannerApi::changePolicy),
+                admin("PATCH", "planner", PolicyCalls.SET_POLICY, PlannerApi::changePolicy),
                 status("planner/plan", FailoverModule.PLAN, PlannerApi::plan, ApiInput.TIMEOUT),
                 status("planner/history", FailoverModule.HISTORY, PlannerApi::history, ApiInput.TIMEOUT, "limit"),
                 admin(
                         "PUT",
                         "planner/maintenance/{node}",
-                        FailoverModule.SET_POLICY,
+                        PolicyCalls.SET_POLICY,
                         (cluster, call) -> PlannerApi.maintenance(cluster, call, true)),
                 admin(
                         "DELETE",
                         "planner/maintenance/{node}",
-                        FailoverModule.SET_POLICY,
+                        PolicyCalls.SET_POLICY,
                         (cluster, call) -> PlannerApi.maintenance(cluster, call, false)),
                 admin(
                         "PUT",
                         "planner/spares/{node}",
-                        FailoverModule.SET_POLICY,
+                        PolicyCalls.SET_POLICY,
                         (cluster, call) -> PlannerApi.spare(cluster, call, true)),
                 admin(
                         "DELETE",
                         "planner/spares/{node}",
-                        FailoverModule.SET_POLICY,
+                        PolicyCalls.SET_POLICY,
                         (cluster, call) -> PlannerApi.spare(cluster, call, false)));
     }
 

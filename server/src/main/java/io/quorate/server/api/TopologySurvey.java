@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.execute.FailoverJson;
 import io.quorate.failover.execute.FailoverModule;
 import io.quorate.failover.plan.FailoverDecision;
@@ -198,7 +199,7 @@ final class TopologySurvey implements AutoCloseable {
     }
 
     private Optional<PlannerReport> askPlanner(String address, boolean changed) {
-        FailoverJson.Query query = new FailoverJson.Query(false, HISTORY_LIMIT);
+        PolicyCalls.Query query = new PolicyCalls.Query(false, HISTORY_LIMIT);
         planner.start(
                 changed ? Duration.ZERO : PLANNER_INTERVAL,
                 () -> new PlannerReport(

@@ -14,10 +14,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("chaos")
 class PlantedHandOverBugsTest {
     private static final String PACKAGE = "io.quorate.failover.handover.";
-    private static final PatchedTestRun SIMULATION = new PatchedTestRun("failover", PACKAGE + "HandOverSimulationTest");
+    private static final PatchedTestRun SIMULATION =
+            new PatchedTestRun("operations", PACKAGE + "HandOverSimulationTest");
 
     private static final PatchedTestRun OPERATIONS =
-            new PatchedTestRun("failover", PACKAGE + "OperationSimulationTest");
+            new PatchedTestRun("operations", PACKAGE + "OperationSimulationTest");
 
     private static final String RANDOM = "theRulesHoldUnderRandomFaults";
     private static final String OVERTAKEN = "theRulesHoldIfAnotherCommandAbortsAtAnyCall";
@@ -79,9 +80,10 @@ class PlantedHandOverBugsTest {
             StandbySwitchover # && hasCommittedOwnPlan() # && false # aNewAttemptDoesNotOverrideAnOperatorsPromotion
             """)
     void aBugThatOnlyARunnerMeetsIsCaught(String className, String before, String after, String test) throws Exception {
-        Patch bug = Patch.ofMain("failover", PACKAGE + className, before, after);
+        Patch bug = Patch.ofMain("operations", PACKAGE + className, before, after);
 
-        assertThat(new PatchedTestRun("failover", PACKAGE + "UnattendedSwitchoverTest").failureOf(test, bug, directory))
+        assertThat(new PatchedTestRun("operations", PACKAGE + "UnattendedSwitchoverTest")
+                        .failureOf(test, bug, directory))
                 .contains("Assertion");
     }
 
@@ -100,7 +102,11 @@ class PlantedHandOverBugsTest {
             procedure.ProcedureRunner # claim > 1 || procedures.mayHaveChanged() # procedures.mayHaveChanged() # TRUE_OUTCOME
             """)
     void aBugIsCaughtUnderTheRunner(String className, String before, String after, String report) throws Exception {
-        Patch bug = Patch.ofMain("failover", "io.quorate.failover." + className, before, after);
+        Patch bug = Patch.ofMain(
+                className.startsWith("procedure.") ? "procedure" : "operations",
+                "io.quorate.failover." + className,
+                before,
+                after);
 
         assertThat(OPERATIONS.failureOf(RANDOM, bug, directory)).contains(report);
     }
@@ -108,12 +114,12 @@ class PlantedHandOverBugsTest {
     @Test
     void aSplitThatIgnoresTheLockOfAMoveIsCaught() throws Exception {
         Patch bug = Patch.ofMain(
-                "failover",
+                "procedure",
                 "io.quorate.failover.procedure.IntentRules",
                 "other.holds(lock)",
                 "other.locks().contains(lock)");
 
-        assertThat(new PatchedTestRun("failover", PACKAGE + "EvacuationSimulationTest")
+        assertThat(new PatchedTestRun("operations", PACKAGE + "EvacuationSimulationTest")
                         .failureOf(RANDOM, bug, directory))
                 .contains("ONE_RUNNER", "while orders moves");
     }
@@ -121,7 +127,7 @@ class PlantedHandOverBugsTest {
     @Test
     void aSuccessorThatGivesUpAfterALateChangeIsCaught() throws Exception {
         Patch bug = Patch.ofMain(
-                "failover", "io.quorate.failover.procedure.ProcedureRunner", "mayBeOvertaken(e) &&", "false &&");
+                "procedure", "io.quorate.failover.procedure.ProcedureRunner", "mayBeOvertaken(e) &&", "false &&");
 
         assertThat(OPERATIONS.failureOf(
                         "anOperationFinishesWithoutAnOperatorIfItsLeaderChangesAtAnyCall", bug, directory))
@@ -129,7 +135,7 @@ class PlantedHandOverBugsTest {
     }
 
     private String failureWith(String test, String className, String before, String after) throws Exception {
-        Patch bug = Patch.ofMain("failover", PACKAGE + className, before, after);
+        Patch bug = Patch.ofMain("operations", PACKAGE + className, before, after);
         return SIMULATION.failureOf(test, bug, directory);
     }
 }

@@ -6,10 +6,10 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.Following;
 import io.quorate.cli.command.support.OnCluster;
+import io.quorate.failover.calls.PolicyCalls;
+import io.quorate.failover.calls.StoredPolicy;
 import io.quorate.failover.operations.DrainOptions;
 import io.quorate.failover.operations.ReplaceOptions;
-import io.quorate.failover.plan.FailoverPolicy;
-import io.quorate.failover.procedure.kinds.EvacuationProcedure;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EvacuationReport;
 import io.quorate.statemachine.node.NodeEvacuation;
@@ -158,7 +158,7 @@ abstract class EvacuationCommand extends OnCluster implements Callable<Integer> 
     static final class Drain extends EvacuationCommand {
         @Override
         EvacuationReport run(ClusterAdmin admin, NodeEvacuation evacuation) {
-            FailoverPolicy policy = EvacuationProcedure.policy(admin);
+            StoredPolicy policy = new PolicyCalls(admin).current();
             return evacuation.drain(policy.spares(), policy.maintenance());
         }
 

@@ -1,0 +1,210 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.ShardInventory.Source;
+import io.quorate.failover.calls.PolicyCalls;
+import io.quorate.failover.calls.StoredPolicy;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.lineage.FamilyKey;
+import io.quorate.statemachine.lineage.SavedFamily;
+import io.quorate.statemachine.lineage.ShardRole;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.LineageOperations;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+
+/** Copies shards until the cluster's inventory is the same before and after, and then commits the backup. */
+final class BackupCreation implements BackupProcedure.Copying {
+    private static final int MAX_ROUNDS = 20;
+    /** A change of leader ends a copy, which is then started again. */
+    private static final int MAX_FAILURES_IN_A_ROW = 3;
+
+    private final ClusterAdmin admin;
+    private final ClusterCalls calls;
+    private final BackupPlace place;
+    private final BackupReport report;
+    private final Map<Source, SavedShard> saved = new HashMap<>();
+    private final boolean scheduled;
+    private final Map<String, String> zones = new TreeMap<>();
+    private Optional<StoredPolicy> failover = Optional.empty();
+    private Optional<ScheduleDeclaration> schedule = Optional.empty();
+    private BackupBase base;
+    private int copies;
+    private int failures;
+
+    /** @param scheduled whether the backup builds on the previous scheduled one, and expires */
+    BackupCreation(ClusterAdmin admin, BackupPlace place, BackupReport report, boolean scheduled) {
+        this.scheduled = scheduled;
+        this.admin = admin;
+        this.calls = NodeModules.calls(admin);
+        this.place = place;
+        this.report = report;
+    }
+
+    StoredBackup run() throws IOException {
+        int number = begin();
+        return place.commit(number, copy(number, UUID.randomUUID()));
+    }
+
+    static String failed(IOException cause) {
+        return "the backup failed: " + BackupException.describe(cause);
+    }
+
+    /** Reads the cluster's settings, and claims a number. */
+    @Override
+    public int begin() throws IOException {
+        base = BackupBase.none(System.currentTimeMillis());
+        readSettings();
+        return place.begin(admin.cluster().orElseThrow());
+    }
+
+    private void readSettings() {
+        calls.nodes(calls.deadline()).stream()
+                .filter(node -> !node.zone().isEmpty())
+                .forEach(node -> zones.put(node.node().value(), node.zone()));
+        failover = new PolicyCalls(admin).find();
+        try {
+            schedule = calls.onMetadata(ScheduleOps.GET, AdminOperation.EMPTY).declaration();
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+        }
+    }
+
+    /** Copies the shards under a number that a scheduled run has claimed. */
+    BackupManifest copy(int number, BackupBase earlier) throws IOException {
+        base = earlier;
+        readSettings();
+        return copy(number, UUID.randomUUID());
+    }
+
+    /** Copies the shards, and returns the manifest to commit. A failure gives the number up. */
+    @Override
+    public BackupManifest copy(int number, UUID id) throws IOException {
+        ShardInventory inventory;
+        List<SavedFamily> lineage;
+        try {
+            inventory = copyAll(place.folder(number));
+            lineage = lineageOf(inventory);
+            report.checkNotStopped();
+        } catch (IOException | RuntimeException e) {
+            discard(place.folder(number).below(BackupPlace.DATA)); // This comes first, because the disk may be full.
+            place.release(number);
+            throw e;
+        }
+        inventory
+                .loading()
+                .forEach(shard -> report.lacks("shard " + shard + " is left out, because its restore is unfinished"));
+        inventory.shards().stream()
+                .filter(inventory::isBeingSplit)
+                .forEach(shard ->
+                        report.warn("shard " + shard.name() + " is being split; a restore returns to before that"));
+        inventory.shards().stream()
+                .filter(Source::restoring)
+                .forEach(
+                        shard -> report.lacks(
+                                "shard " + shard.name()
+                                        + " may lack routes, settings or striped files, because its restore is unfinished; repeat 'quorate backup restore' with the --number of its backup"));
+        List<SavedShard> shards = inventory.shards().stream()
+                .map(shard -> saved.get(shard).withStandby(inventory.restoresAsStandby(shard)))
+                .toList();
+        return new BackupManifest(
+                id,
+                admin.cluster().orElseThrow(),
+                base.startedMillis(),
+                shards,
+                inventory.routes(),
+                zones,
+                failover,
+                lineage,
+                report.gaps(),
+                scheduled,
+                schedule,
+                Optional.empty());
+    }
+
+    private List<SavedFamily> lineageOf(ShardInventory inventory) {
+        Map<FamilyKey, ShardRole> roles = new HashMap<>();
+        inventory.shards().forEach(shard -> FamilyKey.of(shard.name(), shard.history())
+                .ifPresent(key -> roles.put(key, shard.standby() ? ShardRole.STANDBY : ShardRole.PRIMARY)));
+        try {
+            return calls.onMetadata(LineageOperations.LIST, AdminOperation.EMPTY).items().stream()
+                    .map(item ->
+                            new SavedFamily(item.key(), item.family(), roles.getOrDefault(item.key(), ShardRole.NONE)))
+                    .toList();
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+            return List.of(); // Release 0.3 keeps no lineage.
+        }
+    }
+
+    private ShardInventory copyAll(BackupFolder backup) throws IOException {
+        for (int round = 0; round < MAX_ROUNDS; ) {
+            try {
+                ShardInventory inventory = ShardInventory.read(calls);
+                saved.keySet().retainAll(inventory.shards());
+                for (Source shard : inventory.shards()) {
+                    if (!saved.containsKey(shard)) {
+                        report.progress("copying shard " + shard.name() + " (" + (saved.size() + 1) + " of "
+                                + inventory.shards().size() + ")");
+                        saved.put(shard, copy(shard.name(), backup));
+                        failures = 0;
+                    }
+                }
+                if (inventory.equals(ShardInventory.read(calls))) {
+                    return inventory;
+                }
+                report.progress("shards or routes have changed meanwhile");
+                round++;
+            } catch (AdminException e) {
+                // Other errors are final, or were retried until the timeout already.
+                if (!Set.of(AdminError.FAILED, AdminError.UNKNOWN_SHARD).contains(e.kind())
+                        || ++failures == MAX_FAILURES_IN_A_ROW) {
+                    throw e;
+                }
+                report.progress(e.getMessage() + "; trying again");
+            }
+        }
+        throw new IOException(
+                "shards or routes changed during each of " + MAX_ROUNDS + " attempts; repeat the backup later");
+    }
+
+    private SavedShard copy(ShardId shard, BackupFolder backup) throws IOException {
+        String path = BackupPlace.DATA + "/" + shard + "." + ++copies;
+        try {
+            return new ShardBackup(
+                            admin,
+                            scheduled ? backup.place() : backup,
+                            scheduled ? backup.prefix() + path : path,
+                            report,
+                            scheduled,
+                            base)
+                    .copy(shard);
+        } catch (AdminException e) {
+            discard(backup.below(path));
+            throw e;
+        }
+    }
+
+    private void discard(BackupFolder unused) {
+        try {
+            unused.clear();
+        } catch (IOException e) {
+            report.warn("unused objects stay in " + unused + ": " + BackupException.describe(e));
+        }
+    }
+}
