@@ -132,6 +132,10 @@ class ReplicaRepairTest {
         await().atMost(Waiting.LIMIT)
                 .pollInterval(Duration.ofSeconds(1))
                 .untilAsserted(() -> assertThat(cluster.run("repair --dry-run")).contains("nothing needs"));
+        // If the node led the metadata, it may have stopped with an entry that was never committed.
+        cluster.setAside(first).stream()
+                .filter(copy -> copy.shard().name().equals("meta"))
+                .forEach(copy -> cluster.run("salvage discard " + copy.id() + " --yes"));
         cluster.discardGossipCopies();
         cluster.awaitHealthy();
 
