@@ -132,6 +132,7 @@ class BackupCommandsTest {
             assertThat(fresh.expect(ExitCode.REFUSED, "backup restore " + FIXTURE)
                             .err())
                     .contains("need two nodes");
+            assertThat(fresh.run("operations list")).contains("is damaged").doesNotContain("Exception");
             assertThat(fresh.run("shards list")).doesNotContain("carts", "orders");
 
             fresh.run("backup restore --without-files " + FIXTURE);

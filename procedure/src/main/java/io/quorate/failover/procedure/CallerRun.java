@@ -12,6 +12,7 @@ import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
@@ -93,7 +94,10 @@ public final class CallerRun {
             failure = Optional.of(
                     e instanceof AdminException known
                             ? new Failure(known.error(), known.getMessage(), calls.mayHaveChanged())
-                            : new Failure("FAILED", e.toString(), calls.mayHaveChanged()));
+                            : new Failure(
+                                    AdminError.FAILED.name(),
+                                    Objects.requireNonNullElse(e.getMessage(), e.toString()),
+                                    calls.mayHaveChanged()));
             throw e;
         } finally {
             over = true;
