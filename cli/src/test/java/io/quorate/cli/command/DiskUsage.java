@@ -15,6 +15,8 @@ final class DiskUsage {
                 .start();
         try (BufferedReader total = du.inputReader()) {
             return 1024 * Long.parseLong(total.readLine());
+        } finally {
+            du.onExit().join(); // The tests look for child processes that are left over.
         }
     }
 }
