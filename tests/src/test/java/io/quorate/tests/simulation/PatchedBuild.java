@@ -1,5 +1,6 @@
 package io.quorate.tests.simulation;
 
+import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import java.io.ByteArrayOutputStream;
@@ -99,7 +100,7 @@ public final class PatchedBuild extends ClassLoader {
     }
 
     private static String classPath(List<Class<?>> copied) {
-        return Stream.concat(copied.stream(), Stream.of(Bytes.class, PeerId.class))
+        return Stream.concat(copied.stream(), Stream.of(Bytes.class, PeerId.class, LeaderChoice.class))
                 .map(type -> type.getProtectionDomain().getCodeSource().getLocation())
                 .map(location -> Path.of(URI.create(location.toString())).toString())
                 .collect(Collectors.joining(File.pathSeparator));
