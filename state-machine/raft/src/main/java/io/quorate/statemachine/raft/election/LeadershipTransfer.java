@@ -156,10 +156,13 @@ public final class LeadershipTransfer {
         if (leader.isPresent() && leader.get().equals(target)) {
             return CompletableFuture.completedFuture(null);
         }
-        if (view.leads() && left > 1 && !late) {
+        boolean leads = view.leads();
+        if (leads && left > 1 && !late) {
             return after(PAUSE_MILLIS, () -> attempt(target, deadline, left - 1));
         }
-        if (leader.isPresent() || late) {
+        // A replica that steps down still names itself as the leader for a moment.
+        boolean anotherLeads = leader.filter(id -> !id.equals(view.self())).isPresent();
+        if (leads || anotherLeads || late) {
             return CompletableFuture.failedFuture(failure);
         }
         return after(SETTLE_POLL_MILLIS, () -> settle(target, deadline, left, failure));

@@ -110,6 +110,28 @@ class LeadershipTransferTest {
     }
 
     @Test
+    void aTransferThatRatisGivesUpIsConfirmedAlthoughTheOldLeaderStillNamedItself() throws Exception {
+        TestGroup group = new TestGroup("a", "b", "c");
+        LeadershipTransfer transfer = new LeadershipTransfer(
+                group,
+                batcher::hold,
+                batcher::release,
+                heir -> CompletableFuture.completedFuture(PeerCalls.Running.RUNS),
+                PATIENCE,
+                (target, timeout) -> {
+                    group.beginToStepDown();
+                    executor.execute(() -> group.follow("b"));
+                    return CompletableFuture.failedFuture(new TransferLeadershipException("timed out"));
+                },
+                executor);
+
+        CompletableFuture<Void> done = executor.submit(() -> transfer.to(TestGroup.peer("b"), PATIENCE))
+                .get();
+
+        assertThat(done).succeedsWithin(PATIENCE);
+    }
+
+    @Test
     void aMemberThatWasJustLetInIsAskedUntilItRunsBeforeAnAppendIsHeldBack() {
         AtomicInteger questions = new AtomicInteger();
         AtomicInteger questionsAtTry = new AtomicInteger();

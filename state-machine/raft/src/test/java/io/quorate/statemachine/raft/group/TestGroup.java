@@ -25,6 +25,7 @@ public final class TestGroup implements GroupView {
     private volatile RuntimeException closed;
 
     private volatile Peer leader = peer("a");
+    private volatile boolean steppingDown;
     private volatile long term = 1;
     /** Of the last entry that is committed. */
     private volatile long committedTerm = 1;
@@ -62,6 +63,11 @@ public final class TestGroup implements GroupView {
         leader = null;
     }
 
+    /** This replica no longer leads, but still names itself as the leader, as Ratis does while it changes its role. */
+    public void beginToStepDown() {
+        steppingDown = true;
+    }
+
     /** Other voters, all with an address. */
     public void become(String... names) {
         addresses.clear();
@@ -89,7 +95,7 @@ public final class TestGroup implements GroupView {
 
     @Override
     public boolean leads() {
-        return leader != null && leader.id().equals(SELF);
+        return !steppingDown && leader != null && leader.id().equals(SELF);
     }
 
     @Override
