@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
@@ -21,9 +22,22 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
+import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
+import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -148,6 +162,50 @@ class FailedStartTest {
             assertThat(cluster.awaitLeader(shard)).isEqualTo("n1");
         } finally {
             CodeInjectionForTesting.remove(started);
+        }
+    }
+
+    @Test
+    @RaftOnly("sends a message of Ratis")
+    void aCheckpointThatArrivesWhileAShardOpensIsRefusedAndTheShardOpens() throws IOException {
+        AtomicReference<Runnable> whileOpening = new AtomicReference<>(() -> {});
+        obstacle = config -> config(config, config.cluster(), (live, checkpoint) -> {
+            whileOpening.getAndSet(() -> {}).run();
+            return config.stores().open(live, checkpoint);
+        });
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), config -> obstacle.apply(config))) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            cluster.awaitLeader(shard);
+            AtomicReference<Status> answer = new AtomicReference<>();
+            whileOpening.set(() -> answer.set(sendCheckpoint(cluster.peer("n1"), shard)));
+
+            cluster.host("n1").reopen(shard.shard());
+
+            assertThat(answer.get().getDescription()).isEqualTo("the replica is being opened");
+            assertThat(cluster.awaitLeader(shard)).isEqualTo("n1");
+        }
+    }
+
+    private static Status sendCheckpoint(Peer to, ShardDescriptor shard) {
+        InstallSnapshotRequestProto request = InstallSnapshotRequestProto.newBuilder()
+                .setServerRequest(RaftRpcRequestProto.newBuilder()
+                        .setRequestorId(ByteString.copyFromUtf8("n2.0000000000000001"))
+                        .setReplyId(ByteString.copyFromUtf8(to.id().toString()))
+                        .setRaftGroupId(RaftGroupIdProto.newBuilder()
+                                .setId(RaftGroupId.valueOf(shard.groupId()).toByteString())))
+                .setLeaderTerm(1)
+                .setSnapshotChunk(InstallSnapshotRequestProto.SnapshotChunkProto.getDefaultInstance())
+                .build();
+        ManagedChannel channel = GrpcWiring.connect(to.address(), Optional.empty());
+        try {
+            ClientCalls.blockingUnaryCall(
+                    channel, RaftServerProtocolServiceGrpc.getInstallSnapshotMethod(), CallOptions.DEFAULT, request);
+            return Status.OK;
+        } catch (StatusRuntimeException e) {
+            return e.getStatus();
+        } finally {
+            channel.shutdownNow();
         }
     }
 

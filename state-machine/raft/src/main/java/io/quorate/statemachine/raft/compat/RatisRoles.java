@@ -54,6 +54,7 @@ public final class RatisRoles implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
             private Optional<RequestVoteRequestProto> vote = Optional.empty();
+            private boolean refused;
 
             @Override
             public void onMessage(Q message) {
@@ -61,7 +62,10 @@ public final class RatisRoles implements ServerInterceptor {
                 if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() > 0) {
                     around(append.getServerRequest(), append.getEntriesList(), handle);
                 } else if (message instanceof InstallSnapshotRequestProto install) {
-                    around(install.getServerRequest(), List.of(), handle);
+                    refuseWhileOpening(install.getServerRequest());
+                    if (!refused) {
+                        around(install.getServerRequest(), List.of(), handle);
+                    }
                 } else if (message instanceof RequestVoteRequestProto request) {
                     vote = Optional.of(request); // decided at the end of the call, when the gate is held
                     handle.run();
@@ -70,9 +74,17 @@ public final class RatisRoles implements ServerInterceptor {
                 }
             }
 
+            /** Ratis would make the replica a follower, and the opening would fail when it does the same. */
+            private void refuseWhileOpening(RaftRpcRequestProto request) {
+                if (!refused && !find(request).map(TransitionVotes::hasOpened).orElse(true)) {
+                    refused = true;
+                    call.close(Status.UNAVAILABLE.withDescription("the replica is being opened"), new Metadata());
+                }
+            }
+
             @Override
             public void onHalfClose() {
-                if (vote.isEmpty() || !answer(call, vote.get())) {
+                if (!refused && (vote.isEmpty() || !answer(call, vote.get()))) {
                     super.onHalfClose();
                 }
             }

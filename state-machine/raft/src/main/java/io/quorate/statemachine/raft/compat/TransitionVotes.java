@@ -54,11 +54,16 @@ final class TransitionVotes {
         this.candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
     }
 
+    /** Returns whether Ratis has read the group's log and given the replica its first role. */
+    static boolean hasOpened(RaftServer.Division division) {
+        return ((AtomicBoolean) STARTED.get(division)).get();
+    }
+
     /** Returns the reply, or empty if the request is left to Ratis. */
     Optional<RequestVoteReplyProto> decide() {
         boolean addressedHere =
                 request.getServerRequest().getReplyId().equals(division.getId().toByteString());
-        if (!addressedHere || !((AtomicBoolean) STARTED.get(division)).get()) {
+        if (!addressedHere || !hasOpened(division)) {
             return Optional.empty();
         }
         synchronized (division) {
