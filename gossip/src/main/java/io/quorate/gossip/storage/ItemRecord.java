@@ -7,11 +7,12 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
-import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
+import io.quorate.wal.segment.SyncProof;
 import java.nio.file.Path;
 
 /**
@@ -40,7 +41,8 @@ record ItemRecord(StoredItem item, Origin owner, long firstLsn) {
         return new ItemRecord(batch, batch.origin(), 0);
     }
 
-    LogRecord encode() {
+    /** Encodes this record, with the {@link SyncProof} that the log is durable up to an entry. */
+    LogRecord encode(Lsn durable) {
         Encoder out = new Encoder()
                 .u8(MAGIC >> 24)
                 .u8(MAGIC >> 16)
@@ -54,7 +56,7 @@ record ItemRecord(StoredItem item, Origin owner, long firstLsn) {
         } else {
             ((WriteBatch) item).writeTo(out.u8(BATCH));
         }
-        return LogRecord.joining(EntryKind.USER, out.parts());
+        return SyncProof.record(durable, out.parts());
     }
 
     static ItemRecord decode(LogEntry entry, Path directory) throws ReplicaLogException {

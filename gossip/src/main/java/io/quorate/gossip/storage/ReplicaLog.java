@@ -255,6 +255,7 @@ public final class ReplicaLog implements Closeable {
     /** Writes the items that an earlier attempt did not, and returns the first entry that their last marker needs, or 0. */
     private long write(List<StoredItem> items) throws IOException {
         long present = log.last().value() - indexed;
+        Lsn durable = log.durable();
         long needed = 0;
         for (StoredItem item : items) {
             ItemRecord record;
@@ -267,7 +268,7 @@ public final class ReplicaLog implements Closeable {
                 record = ItemRecord.of((WriteBatch) item);
             }
             if (present-- <= 0) {
-                log.append(record.encode(), 0, 0, Durability.NONE);
+                log.append(record.encode(durable), 0, 0, Durability.NONE);
             }
         }
         log.sync();

@@ -32,6 +32,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -45,6 +46,7 @@ class ReplicaLogTest {
     private static final LogIdentity IDENTITY = new LogIdentity(
             ClusterId.parse("00000000-0000-4000-8000-000000000001"), new ShardId("carts"), Generation.FIRST);
     private static final LogLimits SMALL = new LogLimits(4096, Duration.ofHours(1), Duration.ofSeconds(1));
+    private static final int SECTOR = 512;
     private static final Path FIXTURE = Path.of("src/test/resources/replica-log-v1");
     private static final List<List<StoredItem>> APPENDS = appends();
 
@@ -255,6 +257,30 @@ class ReplicaLogTest {
             disk.flip(name, new String(disk.contentOf(name), StandardCharsets.ISO_8859_1).indexOf("xxxx"));
             assertRefused(disk, ReplicaLogException.Reason.DAMAGED, name + " at offset");
         }
+    }
+
+    @Test
+    void aLostSectorOfASyncedBatchIsNotTakenForATornWrite(@TempDir Path directory) throws IOException {
+        Path segment;
+        byte[] running;
+        try (ReplicaLog log = ReplicaLog.open(Directory.onDisk(directory), IDENTITY, A, ReplicaLog.LIMITS)) {
+            log.append(APPENDS.get(0));
+            log.append(List.of(batch(A, 1, 2000)));
+            log.append(List.of(batch(A, 2, 100), batch(A, 3, 2000)));
+            segment = directory.resolve(Directory.onDisk(directory).names().stream()
+                    .filter(name -> name.endsWith(".wal"))
+                    .findFirst()
+                    .orElseThrow());
+            running = Files.readAllBytes(segment);
+        }
+        // The power fails during the last append, and the disk also loses a sector of the one before.
+        String text = new String(running, StandardCharsets.ISO_8859_1);
+        int lost = (text.indexOf("xxxx") / SECTOR + 1) * SECTOR;
+        Arrays.fill(running, text.lastIndexOf("xxxx") / SECTOR * SECTOR, running.length, (byte) 0);
+        Arrays.fill(running, lost, lost + SECTOR, (byte) 0);
+        Files.write(segment, running);
+
+        assertRefused(Directory.onDisk(directory), ReplicaLogException.Reason.DAMAGED, "was durable");
     }
 
     @Test
