@@ -76,6 +76,7 @@ class DeletionRulesTest {
         assertThat(callers(classes, warrant, "ordered")).containsOnly("ShardHost", "SetAsideDirectory");
         assertThat(callers(classes, warrant, "handedOver"))
                 .containsOnly("ReplicaOperations", "ReplicaRefill", "StaleReplicas");
+        assertThat(callers(classes, warrant, "transferred")).containsOnly("ReplicaRecovery");
         for (String ground : List.of("empty", "merged", "replacedMetadata")) {
             assertThat(callers(classes, warrant, ground)).as(ground).containsOnly("ShardLives");
         }

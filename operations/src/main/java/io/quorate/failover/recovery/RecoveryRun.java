@@ -277,6 +277,7 @@ final class RecoveryRun {
         for (Peer peer : next.peers().subList(1, next.peers().size())) {
             progress.accept(
                     "shard " + next.shard() + ": copying it to " + peer.id().node());
+            awaitSetAside(next, peer);
             admin.addPeer(next.shard(), peer.address(), peer.role());
         }
         for (SurvivingReplica replica : superseded(next)) {
@@ -286,6 +287,22 @@ final class RecoveryRun {
                     && replica.shard().generation().recovered().equals(next.generation())) {
                 call(replica.peer(), ShardOps.CLOSE, new ShardOps.Close(replica.shard(), Optional.empty()));
             }
+        }
+    }
+
+    /** A survivor sets its old replica aside when it joins. That reads the whole state, which may outlast the timeout of an addition. */
+    private void awaitSetAside(ShardDescriptor next, Peer peer) {
+        if (!next.shard().equals(ShardId.METADATA)
+                && superseded(next).stream()
+                        .anyMatch(replica -> replica.open() && replica.peer().equals(peer.id()))) {
+            ShardDescriptor served = calls.awaitLeader(next.shard(), calls.deadline())
+                    .descriptor()
+                    .orElseThrow();
+            ShardOps.Open join = ShardOps.Open.of(served.forJoining(peer), false);
+            calls.eventually(
+                    calls.deadline(),
+                    "node " + peer.id().node(),
+                    () -> call(peer.id(), ShardOps.OPEN, join, AdminProtocol.MOST_TIMEOUT));
         }
     }
 

@@ -352,8 +352,11 @@ public final class QuorateNode implements AutoCloseable {
                 () -> ClusterLevel.read(connector, identity().cluster().orElseThrow(), contacts()));
     }
 
+    /** A recovery discards the copies that it has made, and their reports would outlast it. Until then, only this node's status lists them. */
     private void reportSalvage() {
-        identity().cluster().ifPresent(salvage::poll);
+        if (host().filter(served -> served.shards().authority().isRecovering()).isEmpty()) {
+            identity().cluster().ifPresent(salvage::poll);
+        }
     }
 
     /**

@@ -122,6 +122,11 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
             }
         }
         Optional<SetAsideReplica> kept = copy.to(kept(), settings.self(), reason, contacts.get());
+        if (SetAsideReplica.awaitsTransfer(reason)) {
+            kept.ifPresent(replica ->
+                    log.info("[{}/{}] is set aside as {}: {}", settings.self(), shard.shard(), replica.id(), reason));
+            return kept;
+        }
         kept.ifPresent(replica -> log.error(
                 "[{}/{}] the replica is set aside: {}; 'quorate salvage read {} --save FILE' saves its writes",
                 settings.self(),

@@ -146,8 +146,12 @@ public final class NodeAuthority {
                             roster.version()));
         }
         ShardDescriptor shard = replica.descriptor();
-        boolean recovering = !recovery.plan().isEmpty();
-        return new LocalReplica(self, shard.shard(), shard.generation(), voters, hasLeader, origin, recovering);
+        return new LocalReplica(self, shard.shard(), shard.generation(), voters, hasLeader, origin, isRecovering());
+    }
+
+    /** Returns true if this node has the plan of a recovery that has not finished. */
+    public boolean isRecovering() {
+        return !recovery.plan().isEmpty();
     }
 
     /** Returns a replica's gate. Once the replica runs and may serve, it is judged again only when the facts change. */
@@ -215,7 +219,7 @@ public final class NodeAuthority {
                         + stale.failureOf(replica).map(why -> ": " + why).orElse(""));
             }
         }
-        if (!recovery.plan().isEmpty()) {
+        if (isRecovering()) {
             problems.add(
                     "a recovery has not finished on " + self.node()
                             + "; unless it is running, repeat 'quorate recover' with the same lost nodes, or 'quorate salvage rebuild'");

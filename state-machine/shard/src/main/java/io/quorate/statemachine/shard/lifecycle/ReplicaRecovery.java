@@ -378,7 +378,10 @@ public final class ReplicaRecovery {
         mergedLogs.record(merged.group(), next.generation(), merged.log());
     }
 
-    /** Deletes or sets aside the replicas that these generations have replaced, and forgets the plan; may be repeated. */
+    /**
+     * Deletes or sets aside the replicas that these generations have replaced, and forgets the plan; may be repeated. The caller must have
+     * added all surviving members to each generation.
+     */
     public synchronized void finish(List<ShardDescriptor> rebuilt) throws IOException {
         for (ShardDescriptor next : rebuilt) {
             lives.removeUnlessBegun(next);
@@ -393,8 +396,13 @@ public final class ReplicaRecovery {
     private void discardMergedCopies(ShardDescriptor next) throws IOException {
         SetAsideDirectory kept = new SetAsideDirectory(host.settings().dataDirectory());
         for (SetAsideReplica copy : kept.list()) {
+            if (!copy.shard().name().equals(next.shard().value())) {
+                continue;
+            }
             Optional<HeldWrites> held = kept.heldBy(copy.id());
-            if (held.isPresent() && copy.shard().name().equals(next.shard().value())) {
+            if (copy.reason().equals(SetAsideReplica.untilTransferOf(next.generation()))) {
+                kept.discard(copy.id(), Warrant.transferred());
+            } else if (held.isPresent()) {
                 UUID group = ShardDescriptor.groupId(
                         next.cluster(),
                         next.shard(),

@@ -451,6 +451,9 @@ final class ShardLives {
         }
         engine(descriptor); // an engine that cannot start leaves no file
         offer(group, Event.END_RELEASE);
+        if (!founds) {
+            keepUntilTransferred(descriptor);
+        }
         endOtherLives(descriptor);
         boolean resumed = state.stage() == Stage.CREATING;
         ShardFile file = new ShardFile(
@@ -469,6 +472,19 @@ final class ShardLives {
                 descriptor.shard(),
                 file.founds() ? "founded" : "waits to be added",
                 group);
+    }
+
+    /** Sets aside a replica that a recovery has merged. Until this node has received the generation, only the source has its writes. */
+    private void keepUntilTransferred(ShardDescriptor next) throws IOException {
+        for (ShardFile file : table.filesOf(next.shard())) {
+            ShardDescriptor old = file.descriptor();
+            if (!old.shard().equals(ShardId.METADATA)
+                    && old.generation().compareTo(next.generation()) < 0
+                    && table.stateOf(old).reasonToKeep().isEmpty()
+                    && warrantOfRecovery(old, next.generation()).isPresent()) {
+                setAside(old, SetAsideReplica.untilTransferOf(next.generation()));
+            }
+        }
     }
 
     /** A shard has one life at a time: what is left here of an earlier one goes before a later one begins, and does not come back. */

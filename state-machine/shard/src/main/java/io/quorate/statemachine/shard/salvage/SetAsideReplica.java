@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.salvage;
 
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
+import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import java.util.List;
 import java.util.Objects;
@@ -23,6 +24,7 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
     /** Begins the reason of a replica that was set aside because it differs from the others. */
     public static final String DIFFERS = "it differs from the other replicas: ";
 
+    private static final String UNTIL_TRANSFER = "a recovery keeps it until this node has received generation ";
     private static final Pattern ID = Pattern.compile("[\\w.-]{1,200}-[0-9a-f]{8}");
 
     /** Why a replica was set aside. Version 1 of the stored form, which earlier releases read too, marks it at the start of the reason. */
@@ -59,6 +61,16 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
 
     public Cause cause() {
         return Cause.of(reason);
+    }
+
+    /** Returns the reason that marks a replica whose writes are all in a generation, which a recovery has yet to copy to its node. */
+    public static String untilTransferOf(Generation next) {
+        return UNTIL_TRANSFER + next;
+    }
+
+    /** Returns true if a reason is one of {@link #untilTransferOf}. */
+    public static boolean awaitsTransfer(String reason) {
+        return reason.startsWith(UNTIL_TRANSFER);
     }
 
     /** Returns true if it is a damaged replica of this generation of a shard. */

@@ -46,6 +46,11 @@ public final class Warrant {
         return new Warrant("a recovery has merged its whole log");
     }
 
+    /** The copy was covered by a recovery's generation when it was made, and all surviving members have received that generation. */
+    public static Warrant transferred() {
+        return new Warrant("a recovery has copied its writes to all surviving members");
+    }
+
     /** The replica is of metadata that a recovery has replaced by what the nodes serve. */
     public static Warrant replacedMetadata() {
         return new Warrant("a recovery has replaced the metadata");
