@@ -265,6 +265,9 @@ final class ClusterJudge {
                 continue;
             }
             List<NextAction> actions = lapse.actions().isEmpty() ? DefaultActions.of(code, "", shard) : lapse.actions();
+            if (code == Code.HANDOVER_UNFINISHED) {
+                actions = DefaultActions.endingWithAbort(actions);
+            }
             findings.add(new ClusterFinding(code, "", shard, "shard " + shard + ": " + lapse.text(), actions));
         }
         if (serving.get(name) == node) {

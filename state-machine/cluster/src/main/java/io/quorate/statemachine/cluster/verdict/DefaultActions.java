@@ -8,17 +8,37 @@ import static io.quorate.statemachine.cluster.status.NextAction.start;
 
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The next steps that follow from a finding's code and subject alone. A finding that knows more names its own. */
 final class DefaultActions {
     private static final NextAction RECOVER = giveUp("recover", "--lost", "{lost}");
+    private static final String ABORT = "--abort";
 
     private DefaultActions() {}
 
     /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
     static List<NextAction> ofUnnamedNode(Code code, String address) {
         return code == Code.NODE_DOWN ? List.of(start(address)) : List.of(INSPECT);
+    }
+
+    /**
+     * Follows the command that repeats a split or a switchover with its abort. A repetition is refused once the abort of a split has begun,
+     * and may lack an option of the first command. The abort of a switchover may leave the arbiter behind, so a person decides on that.
+     */
+    static List<NextAction> endingWithAbort(List<NextAction> steps) {
+        List<String> repeat = steps.get(steps.size() - 1).command();
+        if (repeat.isEmpty() || repeat.contains(ABORT)) {
+            return steps;
+        }
+        List<NextAction> all = new ArrayList<>(steps);
+        if (repeat.get(0).equals("standby")) {
+            all.add(INSPECT);
+        }
+        all.add(run(Stream.concat(repeat.stream(), Stream.of(ABORT)).toArray(String[]::new)));
+        return all;
     }
 
     static List<NextAction> of(Code code, String node, String shard) {
