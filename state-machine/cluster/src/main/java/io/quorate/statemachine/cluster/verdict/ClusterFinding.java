@@ -87,6 +87,8 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         TIME_AHEAD(Severity.NOTICE, "Correct the nodes' clocks. The shard's time never goes back."),
         SLOT_INVALIDATED(Severity.NOTICE, "Drop the slot, and start its reader from a copy of the state."),
         COMPARISON_SUSPENDED(Severity.NOTICE, "Give the state a read view, or run 'quorate verify' at a quiet time."),
+        OBSERVER_UNLISTED(
+                Severity.NOTICE, "If it lasts, run 'quorate peers remove', or 'quorate peers add' to keep it."),
         NODE_SUSPECT(Severity.NOTICE, "If it lasts, check the node's disk and network."),
         REPLICA_SUSPECT(Severity.NOTICE, "If it lasts, read the node's log.");
 

@@ -41,6 +41,7 @@ final class ClusterJudge {
     private final Map<String, ShardRecord> records = new TreeMap<>();
     private final Map<Subject, Observation> suspicions = new HashMap<>();
     private final Set<ClusterFinding> findings = new LinkedHashSet<>();
+    private boolean listsAreCurrent;
 
     /** A replica, or with an empty shard its node. */
     private record Subject(PeerId peer, String shard) {}
@@ -89,6 +90,7 @@ final class ClusterJudge {
 
     /** Adds the findings that only the lists of the metadata's leader can prove. */
     ClusterJudge withCurrentLists() {
+        listsAreCurrent = true;
         cluster.flatMap(id -> UnfinishedInit.findingOf(census, id)).ifPresent(findings::add);
         return this;
     }
@@ -418,6 +420,9 @@ final class ClusterJudge {
             add(Code.SHARD_AT_RISK, "", name, name + " stops if it loses another voter");
         }
         MissingVoters.findingOf(shard).ifPresent(findings::add);
+        if (listsAreCurrent) {
+            findings.addAll(UnlistedObservers.findingsOf(shard));
+        }
         // A silent node and a missing leader are reported once, and not again for each replica.
         shard.members().stream()
                 .filter(member -> member.nodeAnswers() && !(member.works() && stopped.equals(ShardCondition.NO_LEADER)))
