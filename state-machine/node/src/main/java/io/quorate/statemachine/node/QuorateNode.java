@@ -433,6 +433,12 @@ public final class QuorateNode implements AutoCloseable {
                 "the report of suspect keys",
                 () -> losses.recordSuspectKeys(config.node(), activeShards()),
                 RECONCILE_MILLIS);
+        PeriodicWork.handOff(
+                background,
+                duties.pool(config.node() + "-place", 1, Stop.FINISH),
+                "[" + config.node() + "] the renewal of PLACE",
+                directory::outdateCopies,
+                extras.periods().copyLifetime().toMillis());
         keeper.start(extras.periods());
         bootstrap.ifPresent(ClusterBootstrap::start);
     }

@@ -41,14 +41,20 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String FORMER = "former-";
     /** What may lie in a directory that is formatted: leftovers of a format that was interrupted, and what mkfs puts there. */
     private static final Set<String> NOTHING =
-            Set.of(LOCK, NODE + ".tmp", PlaceFile.NAME, PlaceFile.NAME + ".tmp", "lost+found");
+            Set.of(LOCK, NODE + ".tmp", PlaceFile.NAME, PlaceFile.NAME + ".tmp", PlaceFile.INODES, "lost+found");
 
     private final Path path;
     private final FileChannel lock;
     private final boolean formatted;
+    private final RandomGenerator random;
+    /** Held while {@code PLACE} is replaced, so that a slow disk does not hold up the callers of {@link #identity}. */
+    private final Object placing = new Object();
+
     private NodeIdentity identity;
 
-    private NodeDirectory(Path path, FileChannel lock, boolean formatted, NodeIdentity identity) {
+    private NodeDirectory(
+            Path path, FileChannel lock, boolean formatted, NodeIdentity identity, RandomGenerator random) {
+        this.random = random;
         this.path = path;
         this.lock = lock;
         this.formatted = formatted;
@@ -88,11 +94,11 @@ public final class NodeDirectory implements AutoCloseable {
             NodeIdentity fresh = new NodeIdentity(node, drawIncarnation(random), Optional.empty());
             PlaceFile.begin(directory, random);
             write(file, fresh);
-            return new NodeDirectory(directory, lock, true, fresh);
+            return new NodeDirectory(directory, lock, true, fresh, random);
         }
         NodeIdentity found = identityOf(directory, node);
         PlaceFile.check(directory, random);
-        return new NodeDirectory(directory, lock, false, found);
+        return new NodeDirectory(directory, lock, false, found, random);
     }
 
     private static boolean hasIdentity(Path directory) {
@@ -309,11 +315,30 @@ public final class NodeDirectory implements AutoCloseable {
         return Files.exists(path.resolve(REMOVED));
     }
 
-    /** Releases the lock. */
+    /**
+     * Makes the next start refuse every copy that was taken until now, even one that is written back into this directory. It blocks, and
+     * does nothing after {@link #close}. A failure is only logged.
+     */
+    public void outdateCopies() {
+        synchronized (placing) {
+            try {
+                if (lock.isOpen()) {
+                    PlaceFile.check(path, random);
+                }
+            } catch (IOException | DataDirectoryException e) {
+                log.warn("the check for copies of {} has failed: {}", path, e.getMessage());
+            }
+        }
+    }
+
+    /** Outdates the copies that were taken while it was open, and releases the lock. */
     @Override
     public void close() {
         try {
-            lock.close();
+            synchronized (placing) {
+                outdateCopies();
+                lock.close();
+            }
         } catch (IOException e) {
             throw unusable(path, e);
         }

@@ -52,6 +52,11 @@ public record Periods(int divisor) {
         return seconds(5);
     }
 
+    /** Returns the longest time for which a copy of a running node's files passes for the original after a crash. */
+    public Duration copyLifetime() {
+        return seconds(60);
+    }
+
     /** Returns the pause before the replicas' states are compared after an opening, and while they differ. */
     public Duration urgentComparison() {
         return seconds(60);
