@@ -110,12 +110,11 @@ class GossipCommandsTest {
                 .isEqualTo(ExitCode.UNAVAILABLE.status());
 
         nodes.startAll(List.of("n1", "n3"));
-        assertThat(at(3, "conflicts list carts --token " + first + " --token " + token(second)))
-                .contains("ann\tcontext ", "apples\tn1", "pears\tn2");
-        // Another replica may have answered in place of n3, which has just started.
-        await().atMost(TwoClusters.PATIENCE)
-                .untilAsserted(() -> assertThat(at(3, "conflicts list carts")).contains("ann\tcontext "));
-        String resolved = token(at(3, "conflicts resolve carts ann --set both"));
+        String listed = at(3, "conflicts list carts --token " + first + " --token " + token(second));
+        assertThat(listed).contains("ann\tcontext ", "apples\tn1", "pears\tn2");
+        // Without the context, a replica that lacks one of the writes may answer, and would leave it as a sibling.
+        String context = token(listed.lines().findFirst().orElseThrow());
+        String resolved = token(at(3, "conflicts resolve carts ann --set both --context " + context));
         assertThat(at(1, "conflicts list carts --token " + resolved)).doesNotContain("ann");
         assertThat(at(2, "kv get carts ann --token " + resolved)).isEqualTo("both");
         await().atMost(TwoClusters.PATIENCE)
