@@ -4,9 +4,12 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShippedEntries;
+import io.quorate.wal.ship.ShippedState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -312,12 +315,7 @@ public final class Archive {
     public void read(ArchivePiece piece, Reader reader) throws IOException {
         CRC32C crc = new CRC32C();
         for (int i = 0; i < piece.objects(); i++) {
-            List<Bytes> slices;
-            try {
-                slices = SlicedStore.get(store, piece.object(i));
-            } catch (java.nio.file.NoSuchFileException e) {
-                throw new ArchiveDamagedException(piece.object(i), "it is not there");
-            }
+            List<Bytes> slices = slicesOf(piece.object(i));
             slices.forEach(slice -> slice.addTo(crc));
             for (LogRecord record : recordsOf(piece.object(i), slices)) {
                 reader.read(record);
@@ -325,6 +323,34 @@ public final class Archive {
         }
         if ((int) crc.getValue() != piece.crc()) {
             throw new ArchiveDamagedException(piece.name(), "its checksum is not that of the manifest");
+        }
+    }
+
+    /**
+     * Returns the {@link LogEntry#checksum} of a piece's last entry, or 0 for a state that has none. It reads only the last object.
+     *
+     * @throws ArchiveDamagedException if that is missing or damaged
+     */
+    public int lastChecksum(ArchivePiece piece) throws IOException {
+        String name = piece.object(piece.objects() - 1);
+        List<LogRecord> records = recordsOf(name, slicesOf(name));
+        try {
+            Bytes payload = records.get(records.size() - 1).payload();
+            if (piece.kind() == Kind.STATE) {
+                return ShippedState.decode(payload).copy().checksum();
+            }
+            List<LogEntry> entries = ShippedEntries.decode(payload).entries();
+            return entries.get(entries.size() - 1).checksum();
+        } catch (CorruptFormatException | IndexOutOfBoundsException e) {
+            throw new ArchiveDamagedException(name, "it does not end with an entry: " + e.getMessage());
+        }
+    }
+
+    private List<Bytes> slicesOf(String name) throws IOException {
+        try {
+            return SlicedStore.get(store, name);
+        } catch (java.nio.file.NoSuchFileException e) {
+            throw new ArchiveDamagedException(name, "it is not there");
         }
     }
 

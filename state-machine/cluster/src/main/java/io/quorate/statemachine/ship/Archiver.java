@@ -111,12 +111,7 @@ final class Archiver extends RetryingSender {
             throw new StandbyLostException("the archive at " + target.place()
                     + " is gone: is its file system mounted? To begin a new one, stop" + " archiving and start again");
         }
-        Optional<String> objection =
-                manifest.history().objectionTo(history(), manifest.end()).or(() -> objectionToEnd(manifest));
-        if (objection.isPresent()) {
-            throw new StandbyLostException(
-                    "the archive at " + target.place() + " is not of this shard's log: " + objection.get());
-        }
+        Optional<Lsn> continuation = new ArchiveEnd(source, archive, target.place()).continuation();
         archived = manifest.logEnd().value();
         if (owesConfirmation && manifest.version() > 0) {
             wrote(archived);
@@ -127,14 +122,20 @@ final class Archiver extends RetryingSender {
             problem = Optional.empty();
         }
         try {
-            extend(archive);
+            if (continuation.isPresent()) {
+                extend(archive, continuation.get());
+            } else if (writeState(archive)) {
+                wrote(archive.manifest().end().value());
+                extend(archive, archive.manifest().end().next());
+            }
         } finally {
             archive.abandon();
         }
     }
 
-    private void extend(Archive archive) throws IOException {
-        Lsn next = archive.manifest().logEnd().next();
+    private void extend(Archive archive, Lsn from) throws IOException {
+        Lsn next = from;
+        archived = from.value() - 1;
         while (!closed) {
             source.checkLeads();
             oldestBase = archive.manifest().oldestBase();
@@ -166,21 +167,6 @@ final class Archiver extends RetryingSender {
     private boolean wasBegun() {
         begun = begun.or(() -> Optional.of(source.wasConfirmed()));
         return archived > 0 || begun.get();
-    }
-
-    /** Histories do not tell where a shard was put back to an earlier image of its disks; the time of the last archived entry does. */
-    private Optional<String> objectionToEnd(ArchiveManifest manifest) {
-        for (ArchivePiece piece : manifest.pieces()) {
-            if (piece.kind() == Kind.LOG && piece.last().equals(manifest.logEnd())) {
-                return source.read(piece.last(), SlotSource.ONE, SlotSource.PATIENCE) // a new leader may still apply it
-                        .filter(here ->
-                                here.entries().stream().noneMatch(entry -> entry.timestampMillis() == piece.toMillis()))
-                        .map(here -> "its entry " + piece.last()
-                                + " is another one here, or missing; if this shard was put back to an earlier"
-                                + " state, archive it to another place");
-            }
-        }
-        return Optional.empty();
     }
 
     private boolean tidy(Archive archive) throws IOException {

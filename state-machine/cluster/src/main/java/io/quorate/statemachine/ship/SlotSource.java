@@ -235,6 +235,11 @@ record SlotSource(HostedShard shard, String slot, String target) {
         return last;
     }
 
+    /** Returns whether the slot stands at this entry. It retains only later ones, but moves only to entries that the receiver got from this log. */
+    boolean isAt(Lsn lsn) {
+        return place().equals(lsn);
+    }
+
     private Lsn place() {
         return shard.slots().stream()
                 .filter(status -> status.slot().name().equals(slot))

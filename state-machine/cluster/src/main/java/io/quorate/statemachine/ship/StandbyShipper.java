@@ -18,7 +18,6 @@ import io.quorate.wal.ship.ForkSearch.Match;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipAnswer;
 import io.quorate.wal.ship.ShipRequest;
-import io.quorate.wal.ship.ShippedState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -238,6 +237,13 @@ final class StandbyShipper extends RetryingSender {
         }
         boolean acrossPromotion = start.history().life()
                 < source.shard().shipping().standing().history().life();
+        int ours = source.checksum(last);
+        if (ours == 0 && !acrossPromotion && !source.isAt(last)) {
+            throw new StandbyLostException(
+                    "the standby's last entry " + last
+                            + " cannot be compared, since this log no longer has it. If this shard was put back to an earlier state, promote the"
+                            + " standby and run 'quorate standby rejoin' here; otherwise remove the standby and create it again");
+        }
         OptionalInt theirs = window.ask(source.checksumQuery(target, last)).checksum();
         if (theirs.isEmpty()) {
             if (acrossPromotion) {
@@ -249,7 +255,7 @@ final class StandbyShipper extends RetryingSender {
             }
             return;
         }
-        Match match = Match.of(source.checksum(last), theirs.getAsInt());
+        Match match = Match.of(ours, theirs.getAsInt());
         if (match == Match.DIFFERENT || match == Match.UNKNOWN && acrossPromotion) {
             String why = match == Match.DIFFERENT
                     ? "the logs differ: the standby's last entry " + last + " is not the one here"
@@ -337,8 +343,7 @@ final class StandbyShipper extends RetryingSender {
                 return false;
             }
             fit.sent(0);
-            ShippedState sent = part.last() ? part.withChecksum(source.checksum(at[0])) : part;
-            window.send(request(EntryKind.STATE, sent.encode(target.compression())));
+            window.send(request(EntryKind.STATE, part.encode(target.compression())));
             source.checkLeads(epoch);
             return !closed;
         });

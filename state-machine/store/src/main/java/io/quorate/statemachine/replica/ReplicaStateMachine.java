@@ -365,6 +365,7 @@ public final class ReplicaStateMachine {
         keys.placed(entry);
         if (entry.kind() != EntryKind.USER) {
             StoredArchiveMark.update(entry, system, store, batch);
+            StoredSlotStarts.update(entry, system.slots(), batch);
             if (store instanceof ExternalState external) {
                 external.useVersion(versions().applyVersion());
             }

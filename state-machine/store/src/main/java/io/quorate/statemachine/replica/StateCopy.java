@@ -184,6 +184,7 @@ public final class StateCopy {
     private static boolean isOfGroup(Keyspace keyspace, Bytes key) {
         return keyspace == Keyspace.SYSTEM
                 && (key.equals(StoredSlots.KEY)
+                        || StoredSlotStarts.isKey(key)
                         || StoredOutcomes.isKey(key)
                         || StoredObjects.isKey(key)
                         || StoredChain.isKey(key));

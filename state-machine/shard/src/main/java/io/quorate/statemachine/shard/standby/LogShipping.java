@@ -8,7 +8,6 @@ import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
-import io.quorate.statemachine.shard.apply.StateFacts;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.log.LogTailer;
 import io.quorate.statemachine.shard.log.ShardSlots;
@@ -26,7 +25,6 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogSlice;
-import io.quorate.wal.log.LogTruncatedException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -67,6 +65,7 @@ public final class LogShipping implements ShardShipping {
     private final ShardAppends appends;
     private final SystemAppends system;
     private final LogTailer tailer;
+    private final EntryChecksums checksums;
     private final ShardSlots slots;
     private final PrimaryWatch primary;
     private final EpochFence fence;
@@ -88,6 +87,7 @@ public final class LogShipping implements ShardShipping {
         this.state = shard.state();
         this.appends = appends;
         this.tailer = tailer;
+        this.checksums = new EntryChecksums(state, tailer);
         this.slots = slots;
         this.primary = primary;
         this.fence = new EpochFence(primary);
@@ -134,22 +134,7 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public CompletableFuture<Integer> checksum(Lsn lsn) {
-        if (lsn.value() < 1 || lsn.value() > state.appliedLsn().value()) {
-            return CompletableFuture.completedFuture(0);
-        }
-        return tail(lsn, new SliceLimits(1, 1), Duration.ZERO)
-                .thenApply(slice -> slice.entries().stream()
-                        .findFirst()
-                        .map(LogEntry::checksum)
-                        .orElseGet(() -> storedChecksum(lsn)))
-                .exceptionallyCompose(failure -> failure.getCause() instanceof LogTruncatedException
-                        ? CompletableFuture.completedFuture(storedChecksum(lsn))
-                        : CompletableFuture.failedFuture(failure));
-    }
-
-    private int storedChecksum(Lsn lsn) {
-        StateFacts.Followed followed = state.facts().followed();
-        return followed.lsn().equals(lsn) ? followed.checksum() : 0;
+        return checksums.of(lsn);
     }
 
     @Override
@@ -196,7 +181,7 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public void copyState(long id, int partBytes, StateCopy.Receiver receiver) {
-        state.reader().copy(id, partBytes, receiver);
+        state.reader().copy(id, partBytes, part -> receiver.take(checksums.addTo(part)));
     }
 
     @Override

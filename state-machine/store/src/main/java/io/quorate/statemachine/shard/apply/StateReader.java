@@ -10,6 +10,7 @@ import io.quorate.statemachine.replica.StoredArchiveMark;
 import io.quorate.statemachine.replica.StoredOutcomes;
 import io.quorate.statemachine.replica.StoredRepeats;
 import io.quorate.statemachine.replica.StoredSkips;
+import io.quorate.statemachine.replica.StoredSlotStarts;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.store.Keyspace;
@@ -164,6 +165,16 @@ public final class StateReader {
             return first.compareTo(lastSkipped) > 0
                     ? Set.of()
                     : StoredSkips.between(open.view(Keyspace.SYSTEM), first, last);
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** As {@link StoredSlotStarts#checksumOf}. */
+    public int slotStartChecksum(Lsn lsn) {
+        StateStore open = enter();
+        try {
+            return StoredSlotStarts.checksumOf(open.view(Keyspace.SYSTEM), lsn);
         } finally {
             use.exit();
         }
