@@ -6,10 +6,16 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.wal.archive.DirectoryArchiveStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -50,6 +56,36 @@ class ArchiveStartTest {
             run("archive stop orders --yes" + at);
             run("peers add orders " + nodes.address(2) + at);
             assertThat(run("archive start orders " + there + at).err()).contains("node n2 cannot write", "encrypted");
+        }
+    }
+
+    @Test
+    void aNewArchiveIsRefusedUnlessTheVotersShareItsDirectory() throws IOException {
+        Path volume = Files.createDirectory(directory.resolve("volume"));
+        Path empty = Files.createDirectory(directory.resolve("mount-point"));
+        List<AtomicReference<Path>> mounts = new ArrayList<>();
+        try (LocalCluster nodes = LocalCluster.servers(directory, node -> {
+            AtomicReference<Path> mount = new AtomicReference<>(volume);
+            mounts.add(mount);
+            node.shipping(new ShippingConfig(
+                    Optional.empty(), place -> new DirectoryArchiveStore(mount.get()), Optional.empty()));
+        })) {
+            nodes.start(1);
+            nodes.start(2);
+            nodes.run("init --voters 1");
+            nodes.run("shards create orders --nodes n1,n2");
+            String start = "archive start orders " + volume;
+
+            for (AtomicReference<Path> mount : mounts) {
+                mount.set(empty);
+                assertThat(nodes.expect(ExitCode.REFUSED, start).err()).contains("does not see", "mounted");
+                assertThat(volume).isEmptyDirectory();
+                assertThat(empty).isEmptyDirectory();
+                mount.set(volume);
+            }
+
+            assertThat(nodes.expect(ExitCode.OK, start).err()).isEmpty();
+            assertThat(new DirectoryArchiveStore(volume).list("probe-")).isEmpty();
         }
     }
 }

@@ -246,6 +246,30 @@ class ArchiverTest {
         }
     }
 
+    @Tag("integration")
+    @Test
+    void aNewArchiveIsWrittenAtOnceSoThatAnEmptyMountPointIsNoticedBeforeTheFirstFlush() throws IOException {
+        Path place = mount();
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            archiveTo(place, leader, "flush=3600");
+            Lsn created = leader.status().applied();
+            try (Shipping shipping = new Shipping(cluster)) {
+                await("a confirmation")
+                        .atMost(PATIENCE)
+                        .until(() -> leader.status().applied().compareTo(created) > 0);
+                assertThat(shipping.progress(shard, SLOT).orElseThrow().applied())
+                        .isEqualTo(created);
+            }
+            link(Files.createDirectory(directory.resolve("empty")));
+            try (Shipping shipping = new Shipping(cluster)) {
+                awaitProblem(shipping, shard, "is gone");
+            }
+        }
+    }
+
     /** As a leader that archives the first entry and ends before it can confirm that. */
     private static void archiveUnconfirmed(Path place, HostedShard leader) throws IOException {
         Lsn lsn = new Lsn(1);

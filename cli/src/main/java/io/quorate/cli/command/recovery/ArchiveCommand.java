@@ -67,7 +67,7 @@ public final class ArchiveCommand extends CommandGroup {
                         + " shard is continued. 'quorate standby list' shows the progress.",
                 "",
                 "First each voter writes and deletes a small object there. The command is refused if the leader cannot, and warns of"
-                        + " other voters that cannot."
+                        + " other voters that cannot. A new archive is also refused if the voters do not share its directory."
             },
             footer = "  quorate archive start orders /mnt/archive/orders --flush 10s --keep 720h")
     static final class Start extends OnOneShard implements Runnable {

@@ -224,6 +224,9 @@ final class Archiver extends RetryingSender {
                     || next.compareTo(end) > 0 && lacksUpgradedState(archive.manifest())) {
                 break;
             }
+            if (archive.manifest().version() == 0 && !gathered.isEmpty() && next.compareTo(end) > 0) {
+                break; // Until the first manifest is confirmed, any empty directory passes for the archive.
+            }
             if (gathered.worthConfirming == 0) { // confirmations alone are no reason to write
                 backlog.beginsAt(next);
                 begin = System.nanoTime();

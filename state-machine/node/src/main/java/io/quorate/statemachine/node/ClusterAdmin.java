@@ -322,7 +322,7 @@ public final class ClusterAdmin implements AutoCloseable {
      * Has each voter of a shard write and delete a small object at the place of an archive.
      *
      * @return a warning for each follower that cannot, and for each node that did not check
-     * @throws AdminException {@code REFUSED} if the leader cannot
+     * @throws AdminException {@code REFUSED} if the leader cannot, or if the voters do not share the directory of a new archive
      */
     public List<String> checkArchive(ShardId shard, String place) {
         return ArchiveChecks.askVoters(calls, shard, place);

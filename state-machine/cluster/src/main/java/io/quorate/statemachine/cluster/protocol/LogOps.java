@@ -202,9 +202,20 @@ public final class LogOps {
     /** It has no bytes if it is not ready yet, and the state's LSN if it is the last. */
     public record Page(Optional<Bytes> bytes, Optional<Lsn> lsn) {}
 
-    public record Probe(String place) {}
+    public record Probe(String place, Optional<Marker> marker) {}
 
-    public record Probed(Optional<String> problem) {}
+    /** An object by which nodes find out whether they share a directory. Nodes of 0.4 ignore it. */
+    public record Marker(UUID id, MarkerStep step) {}
+
+    /** What a node does with a {@link Marker}. */
+    public enum MarkerStep {
+        LEAVE,
+        FIND,
+        REMOVE
+    }
+
+    /** @param marked whether the marker is at the place now; empty if the node did not look */
+    public record Probed(Optional<String> problem, Optional<Boolean> marked) {}
 
     private LogOps() {}
 }

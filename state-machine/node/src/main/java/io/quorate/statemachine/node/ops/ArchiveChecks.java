@@ -1,6 +1,8 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.LogOps.Marker;
+import io.quorate.statemachine.cluster.protocol.LogOps.MarkerStep;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminError;
@@ -8,8 +10,10 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WriteProbe;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.time.Duration;
@@ -17,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
 
 /**
@@ -30,14 +35,33 @@ public final class ArchiveChecks {
 
     private ArchiveChecks() {}
 
-    /** On a node, with {@code {place}}: answers {@code {problem?}}. */
-    static LogOps.Probed probe(Function<String, ArchiveStore> archives, String place) {
+    /** On a node. */
+    static LogOps.Probed probe(Function<String, ArchiveStore> archives, LogOps.Probe request) {
         try {
-            WriteProbe.check(archives.apply(place));
-            return new LogOps.Probed(Optional.empty());
+            ArchiveStore store = archives.apply(request.place());
+            Optional<Marker> marker = request.marker();
+            if (marker.filter(it -> it.step() == MarkerStep.REMOVE).isEmpty()) {
+                WriteProbe.check(store);
+            }
+            return new LogOps.Probed(
+                    Optional.empty(), marker.isPresent() ? Optional.of(mark(store, marker.get())) : Optional.empty());
         } catch (IOException | RuntimeException e) {
-            return new LogOps.Probed(Optional.of(reason(e)));
+            return new LogOps.Probed(Optional.of(reason(e)), Optional.empty());
         }
+    }
+
+    /** Returns whether the marker is there afterwards. A node that sees an archive has its file system, and so leaves none. */
+    private static boolean mark(ArchiveStore store, Marker marker) throws IOException {
+        String name = "probe-" + marker.id();
+        if (marker.step() == MarkerStep.LEAVE) {
+            return Archive.find(store).isEmpty() && store.putIfAbsent(name, Bytes.EMPTY);
+        }
+        // A write looks for the marker, because a network file system may answer a listing from its cache.
+        if (marker.step() == MarkerStep.FIND && !store.putIfAbsent(name, Bytes.EMPTY)) {
+            return true;
+        }
+        store.delete(name);
+        return false;
     }
 
     /** The message of some file system exceptions is only a path, and the reason is in their type. */
@@ -56,40 +80,80 @@ public final class ArchiveChecks {
         long deadline = calls.deadline();
         ReplicaStatus leader = calls.awaitLeader(shard, deadline);
         String address = leader.address();
+        List<Peer> followers = leader.peers().stream()
+                .filter(peer -> peer.role() == Role.VOTER && !peer.address().equals(address))
+                .toList();
         List<String> warnings = new ArrayList<>();
+        Optional<UUID> marker =
+                followers.isEmpty() || place.startsWith("s3://") ? Optional.empty() : Optional.of(UUID.randomUUID());
+        boolean marked = false;
         try {
             LogOps.Probed answer = calls.call(
-                    address, LogOps.CHECK_ARCHIVE, new LogOps.Probe(place), ClusterCalls.remaining(deadline));
+                    address,
+                    LogOps.CHECK_ARCHIVE,
+                    request(place, marker, MarkerStep.LEAVE),
+                    ClusterCalls.remaining(deadline));
             if (answer.problem().isPresent()) {
                 throw new AdminException(
                         AdminError.REFUSED,
                         "the leader of shard " + shard + " at " + address + " cannot write an archive to " + place
                                 + ": " + answer.problem().get());
             }
+            marked = answer.marked().orElse(false);
         } catch (AdminException e) {
             if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
             warnings.add("the leader at " + address + " is of an older version and did not check " + place);
         }
-        for (Peer peer : leader.peers()) {
-            if (peer.role() == Role.VOTER && !peer.address().equals(address)) {
-                askFollower(calls, peer, place, warnings);
+        try {
+            LogOps.Probe request = request(place, marked ? marker : Optional.empty(), MarkerStep.FIND);
+            for (Peer peer : followers) {
+                if (askFollower(calls, peer, request, warnings).equals(Optional.of(false))) {
+                    throw notShared(shard, peer, place);
+                }
+            }
+        } finally {
+            if (marked) {
+                removeMarker(calls, address, request(place, marker, MarkerStep.REMOVE));
             }
         }
         return warnings;
     }
 
-    private static void askFollower(ClusterCalls calls, Peer peer, String place, List<String> warnings) {
+    private static LogOps.Probe request(String place, Optional<UUID> marker, MarkerStep step) {
+        return new LogOps.Probe(place, marker.map(id -> new Marker(id, step)));
+    }
+
+    private static AdminException notShared(ShardId shard, Peer follower, String place) {
+        return new AdminException(
+                AdminError.REFUSED,
+                "node " + follower.id().node() + " does not see what the leader of shard " + shard + " writes to "
+                        + place + ": is its file system mounted on both?");
+    }
+
+    private static void removeMarker(ClusterCalls calls, String leader, LogOps.Probe request) {
+        try {
+            calls.call(leader, LogOps.CHECK_ARCHIVE, request, FOLLOWER_TIMEOUT);
+        } catch (AdminException e) {
+            // The marker is no part of the archive, and 'archive verify' lists it.
+        }
+    }
+
+    /** Returns whether the follower has found the marker, if it looked for one. */
+    private static Optional<Boolean> askFollower(
+            ClusterCalls calls, Peer peer, LogOps.Probe request, List<String> warnings) {
         String node = "node " + peer.id().node();
         try {
-            LogOps.Probed answer = calls.call(peer, LogOps.CHECK_ARCHIVE, new LogOps.Probe(place), FOLLOWER_TIMEOUT);
+            LogOps.Probed answer = calls.call(peer, LogOps.CHECK_ARCHIVE, request, FOLLOWER_TIMEOUT);
             if (answer.problem().isPresent()) {
-                warnings.add(node + " cannot write to " + place + ", so nothing is archived while it leads: "
+                warnings.add(node + " cannot write to " + request.place() + ", so nothing is archived while it leads: "
                         + answer.problem().get());
             }
+            return answer.marked();
         } catch (AdminException e) {
-            warnings.add(node + " did not check " + place + ": " + e.getMessage());
+            warnings.add(node + " did not check " + request.place() + ": " + e.getMessage());
+            return Optional.empty();
         }
     }
 }

@@ -139,7 +139,7 @@ public final class NodeOperations implements AdminHandler {
             AdminJson.read(call, Credential.class).requireOperator(access, asker);
             return EMPTY;
         });
-        serve(LogOps.CHECK_ARCHIVE, request -> ArchiveChecks.probe(preloads.archives(), request.place()));
+        serve(LogOps.CHECK_ARCHIVE, request -> ArchiveChecks.probe(preloads.archives(), request));
         serveMetadata();
         serveReplicas(preloads);
         serveLogs(shippers);
