@@ -171,6 +171,27 @@ class ArchiveCommandsTest {
         }
     }
 
+    @Test
+    void aRestoreSaysWhatTheArchiveDoesNotCarryOver() throws IOException {
+        Path there = directory.resolve("archive");
+        try (LocalCluster nodes = LocalCluster.daemons(directory).init(1)) {
+            nodes.run("shards create orders --replicas 1");
+            nodes.run("archive start orders " + there + " --flush 1s");
+            await().atMost(PATIENCE).until(() -> archiveHas(there, manifest -> true));
+
+            CommandRun restored = nodes.expect(ExitCode.OK, "restore again --json --replicas 1 --archive " + there);
+
+            assertThat(restored.err())
+                    .contains(
+                            "none of the standbys, slots and striped files of shard orders",
+                            "shard again is not archived",
+                            "a standby has taken its place");
+            assertThat(LocalCluster.ONE_OBJECT.readTree(restored.out()).path("warnings"))
+                    .hasSize(3);
+            assertThat(nodes.run("slots list again --json")).doesNotContain("archive");
+        }
+    }
+
     private static boolean archiveHas(Path archive, Predicate<ArchiveManifest> what) throws IOException {
         return Files.exists(archive)
                 && Archive.find(new DirectoryArchiveStore(archive))

@@ -123,6 +123,8 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     @Option(names = "--resume", description = "Continue an interrupted restore.")
     private boolean resume;
 
+    private List<String> warnings = List.of();
+
     @Override
     public void run() {
         cluster().tls(); // wrong options are named before anything is read
@@ -175,7 +177,9 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                         "restored",
                         done.last().value(),
                         "lsn",
-                        done.first().value()),
+                        done.first().value(),
+                        "warnings",
+                        warnings),
                 "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
     }
 
@@ -204,7 +208,20 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                             + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
                             + " incomplete");
         }
+        warnings = files == null ? omissions(from.manifest()) : List.of();
         return withAdmin(admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
+    }
+
+    /** An archive or a snapshot does not record what else its shard had, so these hold for every restore. */
+    private List<String> omissions(ArchiveManifest manifest) {
+        String source = snapshot == null ? "the archive" : "the snapshot";
+        return List.of(
+                source + " carries over none of the standbys, slots and striped files of shard " + manifest.shard()
+                        + ", nor its arbiter or tiering policy; set up again those that it had",
+                "shard " + shard() + " is not archived; run 'quorate archive start' with a new place if it should be",
+                source + " does not tell whether the original shard " + manifest.shard()
+                        + " still takes writes, or a standby has taken its place, and this restore stops neither; check"
+                        + " both before you move its clients");
     }
 
     private ArchiveRestore.Until reachable(ArchiveManifest manifest) {
@@ -255,6 +272,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         } catch (IOException e) {
             throw brokeOff(e, "is not complete, and takes no writes: repeat this with --resume, or remove it");
         }
+        warnings.forEach(warning -> output().note("warning: " + warning));
         try {
             return restore.open(reserved);
         } catch (IOException | AdminException e) {
