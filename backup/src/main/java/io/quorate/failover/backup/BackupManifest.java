@@ -2,6 +2,7 @@ package io.quorate.failover.backup;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.calls.StoredPolicy;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.lineage.SavedFamily;
@@ -63,6 +64,7 @@ record BackupManifest(
      * @param standby whether it is restored as a standby
      * @param state empty if it had no entry
      * @param slots their names, which are kept only to tell the operator
+     * @param protection empty if there is nothing to say, and in backups of release 0.4
      */
     record SavedShard(
             ShardDescriptor descriptor,
@@ -70,7 +72,18 @@ record BackupManifest(
             Optional<SavedState> state,
             List<SavedFile> files,
             Optional<TierPolicy> tiering,
-            List<String> slots) {
+            List<String> slots,
+            Optional<Protection> protection) {
+        SavedShard(
+                ShardDescriptor descriptor,
+                boolean standby,
+                Optional<SavedState> state,
+                List<SavedFile> files,
+                Optional<TierPolicy> tiering,
+                List<String> slots) {
+            this(descriptor, standby, state, files, tiering, slots, Optional.empty());
+        }
+
         ShardId name() {
             return descriptor.shard();
         }
@@ -81,12 +94,23 @@ record BackupManifest(
         }
 
         SavedShard withoutFiles() {
-            return new SavedShard(descriptor, standby, state, List.of(), tiering, slots);
+            return new SavedShard(descriptor, standby, state, List.of(), tiering, slots, protection);
         }
 
         SavedShard withStandby(boolean value) {
-            return new SavedShard(descriptor, value, state, files, tiering, slots);
+            return new SavedShard(descriptor, value, state, files, tiering, slots, protection);
         }
+    }
+
+    /**
+     * What was declared and reported of a shard, apart from its members.
+     *
+     * @param voters how many it should have had, if it lacked some; otherwise 0
+     * @param archives their locations
+     * @param losses those that no operator had acknowledged
+     */
+    record Protection(int voters, List<String> archives, List<PossibleLoss> losses) {
+        static final Protection NONE = new Protection(0, List.of(), List.of());
     }
 
     /**

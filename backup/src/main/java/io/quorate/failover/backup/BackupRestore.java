@@ -106,7 +106,7 @@ final class BackupRestore {
         }
         List<RestoredShard> shards = new ArrayList<>();
         for (SavedShard saved : chosen) {
-            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report);
+            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report, replacesOriginal(chosen));
             if (shard.plan(
                     Optional.ofNullable(existing.get(saved.name())),
                     Optional.ofNullable(marks.get(saved.name())),
@@ -142,6 +142,13 @@ final class BackupRestore {
             steps.add(this::warnOfOriginal);
         }
         return steps;
+    }
+
+    /** Some shards of another cluster, or an independent copy, are taken for a test, which needs no protection. */
+    private boolean replacesOriginal(List<SavedShard> chosen) {
+        return !scope.independent()
+                && (chosen.size() == backup.manifest().shards().size()
+                        || backup.manifest().cluster().equals(admin.cluster().orElseThrow()));
     }
 
     /** A repetition without a number takes the newest backup, which need not be the one that the restore began with. */

@@ -50,6 +50,7 @@ final class RestoredShard {
     private final ShardId name;
     private final RestoreTarget target;
     private final BackupReport report;
+    private final RestoredProtection protection;
 
     // The first step sets these.
     private ShardOps.Create request;
@@ -57,7 +58,13 @@ final class RestoredShard {
     private Mark mark;
 
     RestoredShard(
-            ClusterAdmin admin, StoredBackup backup, SavedShard saved, RestoreTarget target, BackupReport report) {
+            ClusterAdmin admin,
+            StoredBackup backup,
+            SavedShard saved,
+            RestoreTarget target,
+            BackupReport report,
+            boolean replacesOriginal) {
+        this.protection = new RestoredProtection(admin, saved, report, replacesOriginal);
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
@@ -207,6 +214,7 @@ final class RestoredShard {
         }
         report.progress("starting shard " + name);
         awaitMembers();
+        protection.carryLosses(backup.manifest().cluster());
         if (withFiles && !saved.files().isEmpty()) {
             reportMissingFiles();
         }
@@ -289,6 +297,8 @@ final class RestoredShard {
         }
         addMembers(Role.WITNESS);
         addMembers(Role.OBSERVER);
+        protection.keepPlaces();
+        protection.reportArchives();
         if (saved.standby()) {
             report.warn("shard " + name + " is a standby, and takes no writes; attach, promote or remove it");
         } else if (saved.tiering().isPresent() && admin.typed().leader(name).isStandby()) {

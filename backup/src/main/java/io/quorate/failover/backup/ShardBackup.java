@@ -1,11 +1,16 @@
 package io.quorate.failover.backup;
 
+import io.quorate.failover.backup.BackupManifest.Protection;
 import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.LossOps;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -14,6 +19,7 @@ import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -84,7 +90,14 @@ final class ShardBackup {
         ReplicaStatus status = calls.awaitReadyLeader(name, calls.deadline());
         ShardDescriptor shard = status.descriptor().orElseThrow().withPeers(status.peers());
         if (status.isMultiMaster()) {
-            return new SavedShard(shard, false, copyGossipState(shard), List.of(), Optional.empty(), List.of());
+            return new SavedShard(
+                    shard,
+                    false,
+                    copyGossipState(shard),
+                    List.of(),
+                    Optional.empty(),
+                    List.of(),
+                    protectionOf(name, List.of()));
         }
         Optional<SavedState> state =
                 copyState(shard, () -> calls.locateLeader(shard).address()).map(saved -> withChain(saved, name));
@@ -92,11 +105,42 @@ final class ShardBackup {
                         LogOps.OBJECTS,
                         new LogOps.ObjectQuery(name, shard.groupId().toString(), Optional.empty(), true))
                 .listing();
-        List<String> slots = admin.typed().slots(name).stream()
-                .map(AdminReplies.SlotInfo::name)
-                .toList();
+        List<AdminReplies.SlotInfo> slots = admin.typed().slots(name);
         return new SavedShard(
-                shard, status.isStandby(), state, copyFiles(shard, UserFiles.of(objects)), objects.tiering(), slots);
+                shard,
+                status.isStandby(),
+                state,
+                copyFiles(shard, UserFiles.of(objects)),
+                objects.tiering(),
+                slots.stream().map(AdminReplies.SlotInfo::name).toList(),
+                protectionOf(name, slots));
+    }
+
+    private Optional<Protection> protectionOf(ShardId shard, List<AdminReplies.SlotInfo> slots) {
+        int voters = calls.onMetadata(ShardOps.LIST, new ShardOps.Find(Optional.of(shard.value()))).shards().stream()
+                .filter(record -> record.descriptor().shard().equals(shard))
+                .mapToInt(record -> record.declared().count())
+                .sum();
+        List<String> archives = slots.stream()
+                .map(AdminReplies.SlotInfo::target)
+                .filter(ArchiveTarget::isOne)
+                .map(target -> ArchiveTarget.parse(target).place())
+                .toList();
+        return Optional.of(new Protection(voters, archives, lossesOf(shard)))
+                .filter(found -> !found.equals(Protection.NONE));
+    }
+
+    private List<PossibleLoss> lossesOf(ShardId shard) {
+        try {
+            return calls.onMetadata(LossOps.LIST, AdminOperation.EMPTY).losses().stream()
+                    .filter(loss -> loss.shard().equals(shard))
+                    .toList();
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+            return List.of(); // Release 0.3 records no losses.
+        }
     }
 
     private SavedState withChain(SavedState state, ShardId shard) {

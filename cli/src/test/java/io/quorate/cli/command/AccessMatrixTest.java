@@ -97,7 +97,7 @@ class AccessMatrixTest {
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal
-            shard.open shard.lead shard.close shard.promote shard.demote shard.fork shard.held peer.put peer.remove leader.transfer
+            shard.open shard.lead shard.close shard.promote shard.demote shard.fork shard.held shard.banPromotion peer.put peer.remove leader.transfer
             handOver.plan handOver.swap handOver.state handOver.demote handOver.inherit handOver.keys handOver.trims
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify

@@ -5,7 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.ShardGuard;
@@ -15,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +104,9 @@ class LineageTest {
 
         awaitFinding("its halves take the writes", "standby rejoin s", atA);
         assertThat(nodes.attempt("status --json" + atA).out()).doesNotContain("promote");
+        assertThat(nodes.expect(ExitCode.REFUSED, "standby promote s --yes" + atA)
+                        .err())
+                .contains("its halves take the writes");
 
         nodes.run("standby rejoin s --yes --set-aside --save " + directory.resolve("saved") + atA);
         awaitFinding("replica_set_aside", "salvage read", atA);
@@ -115,7 +124,8 @@ class LineageTest {
         nodes.run("kv put s third written" + atA);
 
         nodes.stop("b");
-        nodes.run("standby detach s --yes" + atA);
+        assertThat(nodes.expect(ExitCode.OK, "standby detach s --yes" + atA).err())
+                .contains("has not confirmed its detachment");
         nodes.stop("a");
         start("b");
         nodes.run("standby promote s --yes" + atB);
@@ -136,6 +146,49 @@ class LineageTest {
     }
 
     @Test
+    void aCopyInThePrimarysOwnClusterFencesNothingEither() {
+        String attach = "standby attach s " + addresses.get(0) + " --as copy --name copy" + atA;
+        nodes.run("standby create copy --replicas 1" + atA);
+        nodes.run(attach);
+        nodes.eventually("kv get copy first --consistency eventual" + atA);
+        nodes.run("standby detach s --name copy --yes" + atA);
+        nodes.run("standby promote copy --yes" + atA);
+        nodes.run(attach);
+
+        awaitFinding("is no standby", "slots drop s copy", atA);
+        nodes.run("kv put s second written" + atA);
+    }
+
+    @Test
+    void aFormerPrimaryWithAnArbiterTakesWritesAgainByTheAdvisedSteps() throws IOException {
+        guardAndBackUp();
+        nodes.run("standby promote s --yes" + atB);
+        awaitStandby("a");
+        nodes.stop("b");
+
+        awaitFinding("if that successor is lost", "standby arbiter remove s --force", atA);
+        nodes.run("standby arbiter remove s --force --yes" + atA);
+        nodes.run("standby promote s --yes" + atA);
+
+        nodes.eventually("kv put s second written" + atA);
+    }
+
+    @Test
+    void aFormerPrimaryThatARejoinIsRemovingIsPromotedOnlyAfterItsBanIsLifted() throws IOException {
+        nodes.run("standby promote s --yes" + atB);
+        awaitStandby("a");
+        try (ClusterAdmin admin = ClusterAdmin.of(addresses.get(0))) {
+            NodeModules.calls(admin).onLeader(LogOps.BAN, new LogOps.Of(new ShardId("s")));
+        }
+
+        assertThat(nodes.attempt("standby promote s --yes" + atA).err()).contains("a rejoin is removing");
+        awaitFinding("if that successor is lost", "standby arbiter remove s", atA);
+        nodes.run("standby arbiter remove s --yes" + atA);
+        nodes.run("standby promote s --yes" + atA);
+        nodes.run("kv put s second written" + atA);
+    }
+
+    @Test
     void aGuardedShardIsRestoredOnceItsStandbyHasStoodDown() throws IOException {
         guardAndBackUp();
         nodes.run("shards remove s --yes" + atA);
@@ -144,7 +197,17 @@ class LineageTest {
         assertThat(standing("b").guard()).isEqualTo(ShardGuard.ABSENT);
         assertThat(standing("b").standby()).isTrue();
         nodes.run("kv put s second written" + atA);
-        nodes.eventually("status" + atA);
+        giveUpTheStandby(atA);
+    }
+
+    /** A restored shard has no slot, and says that its original had a standby. */
+    private void giveUpTheStandby(String at) {
+        awaitFinding("was a standby of this log", "standby detach s", at);
+        Matcher name = Pattern.compile("former-[0-9a-f]{8}")
+                .matcher(nodes.attempt("status" + at).out());
+        assertThat(name.find()).isTrue();
+        nodes.run("standby detach s --yes --name " + name.group() + at);
+        nodes.eventually("status" + at);
     }
 
     @Test
@@ -156,7 +219,7 @@ class LineageTest {
 
         nodes.run("standby promote s --yes" + atA);
         nodes.run("kv put s second written" + atA);
-        nodes.eventually("status" + atA);
+        giveUpTheStandby(atA);
         start("b");
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> standing("b").history().life() > 0
@@ -193,7 +256,7 @@ class LineageTest {
         start("c");
         nodes.run("init --voters 1" + atC);
         nodes.run(restore + atC);
-        nodes.eventually("status" + atC);
+        giveUpTheStandby(atC);
 
         start("a");
 

@@ -16,6 +16,8 @@ import static io.quorate.failover.handover.Work.timed;
 
 import io.quorate.failover.procedure.LocalRun;
 import io.quorate.failover.procedure.Procedure;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
@@ -295,6 +297,7 @@ public final class ShardSplit {
                                 read(() -> attach(half)))),
                 source.catchUp(SLOTS),
                 addOtherMembers(leader),
+                read(this::keepPlaces),
                 check(this::checkRoutes),
                 // Writes stop only if the plan is still this one, and the metadata can be written.
                 change(() -> plan.advance(Stage.PREPARING)),
@@ -329,6 +332,22 @@ public final class ShardSplit {
                         half -> half.describe().peers().contains(peer)
                                 ? NOTHING
                                 : change(() -> cluster.addPeer(half.id, peer))));
+    }
+
+    /** The halves begin with the voters that the shard has, so they also lack those that it lacks. */
+    private Work keepPlaces() {
+        DeclaredVoters declared = cluster.shards().stream()
+                .filter(record -> record.descriptor().shard().equals(source.id))
+                .map(ShardRecord::declared)
+                .findAny()
+                .orElse(DeclaredVoters.NONE);
+        return each(
+                declared.vacancies(),
+                place -> each(halves(), half -> {
+                    ShardOps.Vacate request =
+                            new ShardOps.Vacate(half.id.value(), half.describe().generation(), declared.count(), place);
+                    return change(() -> metadata.call(ShardOps.VACATE, request));
+                }));
     }
 
     /** A sealed shard still ships its log, so a half that was lost can be made again. */

@@ -6,6 +6,7 @@ import io.quorate.failover.recovery.plan.ShardRecovery;
 import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.failover.recovery.plan.ShardRemains;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
@@ -43,6 +44,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Carries out the plan of one census. Every step may have been done before, by a run that was interrupted. Blocking. */
 final class RecoveryRun {
@@ -245,13 +247,31 @@ final class RecoveryRun {
     private RecoveryProtocol.Served asServed(ShardRecovery shard) {
         if (shard.treatment() == Treatment.REBUILD && !failures.containsKey(shard.name())) {
             return new RecoveryProtocol.Served(
-                    shard.shard().withPeers(shard.shard().peers().subList(0, 1)), Optional.empty());
+                    shard.shard().withPeers(shard.shard().peers().subList(0, 1)),
+                    Optional.empty(),
+                    Optional.of(placesOfLostVoters(shard.shard())));
         }
         ShardRemains remains = census.remainsOf(shard.name());
         return new RecoveryProtocol.Served(
                 remains.found(), remains.bestInformed().map(replica -> census.inventoryOf(replica.peer())
                         .rosters()
                         .get(shard.name())));
+    }
+
+    /** After an interrupted run, only the metadata may still know the members of the earlier generation. */
+    private DeclaredVoters placesOfLostVoters(ShardDescriptor next) {
+        Optional<ShardRecord> recorded = census.metadata().shards().stream()
+                .filter(record -> record.descriptor().chunkGroupId().equals(next.chunkGroupId()))
+                .findAny();
+        List<Peer> members = Stream.concat(
+                        Stream.of(census.remainsOf(next.shard()).found()),
+                        recorded.stream().map(ShardRecord::descriptor))
+                .filter(shard -> shard.generation().compareTo(next.generation()) < 0)
+                .findFirst()
+                .map(ShardDescriptor::peers)
+                .orElse(List.of());
+        return recorded.map(ShardRecord::declared).orElse(DeclaredVoters.NONE).without(members, member -> plan.lost()
+                .contains(member.id()));
     }
 
     /** Gives the replicas of a gossip shard the roster that outranks all of the lost metadata. Removing a lost member does that too. */

@@ -1,14 +1,17 @@
 package io.quorate.failover.rejoin;
 
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.stripe.UserFiles;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Tells the operator and the metadata which protection a shard loses when it stops being the primary. Blocking. */
@@ -30,6 +33,30 @@ public record EndingProtection(ClusterAdmin admin, Consumer<String> notes) {
         if (standbys.size() > 1) {
             notes.accept("shard " + shard + " has the standbys " + String.join(", ", standbys)
                     + ": attach the others to the one that is promoted");
+        }
+    }
+
+    /** Warns if a shard has both a standby and striped files, which a promotion would lose. */
+    public void warnOfFiles(ShardId shard) {
+        try {
+            if (admin.typed().slots(shard).stream()
+                    .allMatch(slot -> slot.target().isEmpty() || ArchiveTarget.isOne(slot.target()))) {
+                return;
+            }
+            String group = admin.typed()
+                    .leader(shard)
+                    .descriptor()
+                    .orElseThrow()
+                    .groupId()
+                    .toString();
+            LogOps.ObjectQuery query = new LogOps.ObjectQuery(shard, group, Optional.empty(), true);
+            if (UserFiles.hasAny(
+                    NodeModules.calls(admin).onLeader(LogOps.OBJECTS, query).listing())) {
+                notes.accept("warning: no standby receives the striped files of shard " + shard
+                        + ", so only a backup protects them against the loss of this cluster");
+            }
+        } catch (AdminException e) {
+            notes.accept("no standby receives striped files, if shard " + shard + " has any: " + e.getMessage());
         }
     }
 

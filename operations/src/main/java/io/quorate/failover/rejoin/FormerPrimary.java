@@ -29,7 +29,7 @@ final class FormerPrimary {
     private final ClusterAdmin admin;
     private final ShardId shard;
 
-    private final RemovalGate gate;
+    private final RejoinCalls cluster;
     private final ReplicaStatus leader;
     private final LogFork fork;
     private final Listing objects;
@@ -42,7 +42,7 @@ final class FormerPrimary {
         this.admin = admin;
         this.shard = shard;
 
-        this.gate = new RemovalGate(admin, shard);
+        this.cluster = new RejoinCalls(admin, shard);
         this.leader = admin.typed().leader(shard);
         if (!leader.isStandby() || leader.fork().isEmpty()) {
             throw new RejoinException(
@@ -114,7 +114,7 @@ final class FormerPrimary {
                 .map(file -> saveTo(new RejoinFile(file), listener))
                 .orElseGet(this::setAside);
         Optional<String> keptCopy =
-                reasonToKeep.map(reason -> gate.setAside(leader, reason).id());
+                reasonToKeep.map(reason -> cluster.setAside(leader, reason).id());
         List<String> advice = tieringAdvice();
         new EndingProtection(admin, listener::note).announce(shard);
         DeclaredVoters places = declared.get();
@@ -135,7 +135,8 @@ final class FormerPrimary {
         if (keep) {
             return Optional.of("it rejoined with --set-aside");
         }
-        return gate.reasonToKeep(!inLog, fork.common())
+        return cluster.gate()
+                .reasonToKeep(!inLog, fork.common())
                 .or(() -> inLog && fork.successorRemoved() ? Optional.of(RemovalGate.REMOVED) : Optional.empty());
     }
 
@@ -154,8 +155,8 @@ final class FormerPrimary {
     }
 
     private RejoinReport setAside() {
-        SetAsideReplica copy =
-                gate.setAside(leader, "it rejoined its successor, which may lack its entries after " + fork.common());
+        SetAsideReplica copy = cluster.setAside(
+                leader, "it rejoined its successor, which may lack its entries after " + fork.common());
         return new RejoinReport(
                 Optional.empty(), fork.common().value(), fork.doubt().isEmpty(), true, 0, Optional.of(copy.id()));
     }
@@ -206,7 +207,7 @@ final class FormerPrimary {
     private void writeState(OutputStream out, RejoinListener listener) throws IOException {
         listener.note("the log does not reach back to the fork, so all keys of the shard are saved");
         ClusterSalvage salvage = new ClusterSalvage(NodeModules.calls(admin), listener::progress);
-        SetAsideReplica copy = gate.setAside(leader, "'quorate standby rejoin' copied it");
+        SetAsideReplica copy = cluster.setAside(leader, "'quorate standby rejoin' copied it");
         try {
             salvage.read(leader.address(), copy, out);
         } finally {

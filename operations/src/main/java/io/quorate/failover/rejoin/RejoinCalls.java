@@ -1,20 +1,36 @@
 package io.quorate.failover.rejoin;
 
+import io.quorate.failover.rejoin.RejoinException.Reason;
+import io.quorate.failover.salvage.ClusterSalvage;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import java.time.Duration;
 import java.util.Optional;
 
 /** The calls about one shard that both the caller and the runner of its rejoin make. Blocking. */
-record RejoinCalls(ClusterAdmin admin, ShardId shard) {
+record RejoinCalls(ClusterAdmin admin, ShardId shard) implements RemovalGate.Shard {
+    /** Long enough for the successor to elect a leader. */
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+
+    RemovalGate gate() {
+        return new RemovalGate(this, shard);
+    }
+
     Optional<RejoinPlan> storedPlan() {
         return ifSupported(RejoinModule.PLAN, new LogOps.Of(shard)).flatMap(RejoinModule.Stored::plan);
     }
@@ -60,5 +76,57 @@ record RejoinCalls(ClusterAdmin admin, ShardId shard) {
         end(plan);
         return "an unfinished rejoin of shard " + shard + " is ended, because the shard was created or promoted since;"
                 + " its entries are in " + plan.saved().place();
+    }
+
+    @Override
+    public ReplicaStatus leader() {
+        return admin.typed().leader(shard);
+    }
+
+    @Override
+    public Optional<LogOps.Held> askSuccessor(Lsn last) {
+        ClusterCalls calls = NodeModules.calls(admin);
+        long deadline =
+                System.nanoTime() + Math.min(MAX_WAIT.toNanos(), calls.timeout().toNanos() / 2);
+        try {
+            return Optional.of(Attempts.settled(
+                    deadline,
+                    "the successor of shard " + shard,
+                    () -> calls.onLeader(LogOps.HELD, new LogOps.UpTo(shard, last)),
+                    answer -> answer.proven() || answer.successorRemoved()));
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public SetAsideReplica setAside(ReplicaStatus leader, String reason) {
+        ClusterCalls calls = NodeModules.calls(admin);
+        SalvageOperations.Copy request = new SalvageOperations.Copy(shard, reason);
+        SetAsideReplica copy =
+                calls.call(leader.address(), SalvageOperations.COPY, request, AdminProtocol.MOST_TIMEOUT);
+        if (copy.lastLsn() < leader.appliedLsn() || !copy.unread().isEmpty()) {
+            new ClusterSalvage(calls, line -> {}).discard(copy);
+            throw new RejoinException(
+                    Reason.NOT_SAVED,
+                    "the leader's copy ends at entry " + copy.lastLsn() + " of " + leader.appliedLsn()
+                            + "; the shard is unchanged, so run 'quorate snapshot take' and try again");
+        }
+        return copy;
+    }
+
+    /** A leader of release 0.4 or earlier cannot. */
+    @Override
+    public void banPromotion() {
+        try {
+            NodeModules.calls(admin).onLeader(LogOps.BAN, new LogOps.Of(shard));
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+        }
     }
 }

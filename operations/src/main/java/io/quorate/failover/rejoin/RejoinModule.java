@@ -107,7 +107,7 @@ public final class RejoinModule implements NodeModule {
      */
     private static RejoinPlan passGate(ModuleContext node, Begin request) {
         try (ClusterAdmin admin = NodeModules.admin(node, LEADER_TIMEOUT, line -> {})) {
-            return new RemovalGate(admin, request.plan().shard()).pass(request.plan(), request.confirmed());
+            return new RejoinCalls(admin, request.plan().shard()).gate().close(request.plan(), request.confirmed());
         } catch (RejoinException e) {
             throw e.asAdminException();
         }

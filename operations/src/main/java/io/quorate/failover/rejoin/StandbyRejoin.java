@@ -174,7 +174,7 @@ public final class StandbyRejoin implements Procedure<Result> {
 
     private RejoinPlan passGate(RejoinPlan plan) {
         try {
-            return new RemovalGate(admin, shard).pass(plan, request.confirmed().orElseThrow());
+            return cluster.gate().pass(plan, request.confirmed().orElseThrow());
         } catch (RejoinException e) {
             throw e.asAdminException();
         }

@@ -331,6 +331,12 @@ public final class FollowedLog {
                             ? new Committed(present.after().next(), ApplyResult.OK)
                             : new Rejected(RejectReason.INVALID, "this is no standby"));
         }
+        if (guard.equals(ShardGuard.IN_DOUBT) && fork != 0) {
+            return Optional.of(new Rejected(
+                    RejectReason.INVALID,
+                    "a rejoin is removing this shard; if 'quorate operations list' shows that it has failed, first"
+                            + " lift its ban with 'quorate standby arbiter remove' here"));
+        }
         if (guard.equals(ShardGuard.IN_DOUBT)) {
             return Optional.of(new Rejected(
                     RejectReason.INVALID,

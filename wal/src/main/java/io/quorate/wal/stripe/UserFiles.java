@@ -19,6 +19,11 @@ public final class UserFiles {
                 .toList();
     }
 
+    /** Returns whether there is such a file. */
+    public static boolean hasAny(Listing objects) {
+        return objects.published().stream().anyMatch(object -> !object.name().startsWith(ColdSegment.PREFIX));
+    }
+
     /** Goes on behind a shard's name, in a refusal; empty if there are no files. */
     public static Optional<String> warning(List<String> names) {
         if (names.isEmpty()) {

@@ -8,6 +8,7 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.StripeOptions;
 import io.quorate.cli.text.CountedStreams;
+import io.quorate.failover.rejoin.EndingProtection;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.store.NewObject;
@@ -86,11 +87,15 @@ final class RaidFiles {
         final StripedObject write(StripedStore store, InputStream content, long bytes) throws IOException {
             warnOfVoters(stripes.form().redundancy());
             Optional<StripedObject> there = replace ? store.find(name()) : Optional.empty();
-            return store.batch()
+            StripedObject written = store.batch()
                     .write(
                             new NewObject(name(), stripes.form(), there),
                             CountedStreams.reading(content, ByteProgress.of(output(), "read")),
                             bytes);
+            return withAdmin(admin -> {
+                new EndingProtection(admin, output()::note).warnOfFiles(shard());
+                return written;
+            });
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.cli.command.recovery;
 
 import io.quorate.cli.command.support.Output;
 import io.quorate.failover.rejoin.EndingProtection;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -28,6 +29,21 @@ final class LapseNotices {
                     .flatMap(node -> node.lapses().stream())
                     .filter(lapse -> lapse.shard().equals(shard) && lapse.kind().equals("archive"))
                     .map(lapse -> "shard " + shard + ": " + lapse.text())
+                    .distinct()
+                    .toList();
+        } catch (AdminException shownByTheNextStatus) {
+            return List.of();
+        }
+    }
+
+    /** Returns what the status says about the standbys of a shard that have not confirmed their detachment. */
+    static List<String> ofDetachment(ClusterAdmin admin, ShardId shard) {
+        try {
+            return admin.typed().status().stream()
+                    .flatMap(node -> node.findings().stream())
+                    .filter(finding -> finding.shard().equals(shard.value())
+                            && finding.code().equals(ClusterFinding.Code.DETACHMENT_UNCONFIRMED.toString()))
+                    .map(finding -> "warning: " + finding.message())
                     .distinct()
                     .toList();
         } catch (AdminException shownByTheNextStatus) {

@@ -9,6 +9,7 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.failover.ArbiterAdmin;
+import io.quorate.failover.rejoin.EndingProtection;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
@@ -173,7 +174,11 @@ public final class StandbyCommand extends CommandGroup {
                     new ShipTarget(nodes.addresses(), Optional.ofNullable(as), compression, batches.batching());
             SlotCommand command =
                     new SlotCommand(Operation.CREATE, slot, Lsn.ZERO, maxBytes, target.toString(), awaited);
-            Logged answer = ask(admin -> admin.changeSlot(shard(), command));
+            Logged answer = withAdmin(admin -> {
+                Logged created = admin.typed().changeSlot(shard(), command);
+                new EndingProtection(admin, output()::note).warnOfFiles(shard());
+                return created;
+            });
             printResult(
                     Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
                     "shard " + shard() + " is sent to " + target + "; see 'quorate standby list " + shard() + "'");
@@ -255,7 +260,11 @@ public final class StandbyCommand extends CommandGroup {
         public void run() {
             Confirmation.of(output()).require(confirmed, "standby " + slot + " of shard " + shard() + " falls behind");
             SlotCommand command = SlotCommand.of(Operation.DROP, slot);
-            Logged answer = ask(admin -> admin.changeSlot(shard(), command));
+            Logged answer = withAdmin(admin -> {
+                Logged dropped = admin.typed().changeSlot(shard(), command);
+                LapseNotices.ofDetachment(admin, shard()).forEach(output()::note);
+                return dropped;
+            });
             printResult(
                     Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
                     "nothing more is sent to standby " + slot + " of shard " + shard());
@@ -331,6 +340,7 @@ public final class StandbyCommand extends CommandGroup {
                 arbiters.status(shard()).ifPresent(status -> output().note(StandbyArbiterCommand.describe(status)));
             }
             Switchover report = admin.typed().promoteStandby(shard());
+            report.notCarriedOver().forEach(line -> output().note("shard " + shard() + ": " + line));
             LapseNotices.ofArchive(admin, shard()).forEach(output()::note);
             return new Promotion(report, needsLease);
         }

@@ -5,10 +5,12 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShipAnswer;
+import io.quorate.wal.slot.Slot;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Optional;
@@ -74,7 +76,8 @@ final class PromotionWatch implements Runnable, SlotSender {
                 .shard()
                 .orElse(source.shard().descriptor().shard());
         try (NoteLink link = new NoteLink(connect)) {
-            return lineage.mayBeCopy(source.shard(), answer.history(), text -> link.ask(receiver, text));
+            Lsn position = source.current().map(Slot::confirmed).orElse(Lsn.ZERO);
+            return lineage.mayBeCopy(source.shard(), answer.history(), position, text -> link.ask(receiver, text));
         }
     }
 

@@ -49,6 +49,8 @@ final class StandbyShipper extends RetryingSender {
 
     /** In which this node led when the present attempt began. */
     private long epoch;
+    /** A standby that has heard of another's promotion counts as attached again only after a new introduction. */
+    private int introducedInTimeline;
 
     /** Whether the last attempt found the leader of the standby. */
     private boolean greeted;
@@ -144,6 +146,7 @@ final class StandbyShipper extends RetryingSender {
             throw new StandbyRefusedException(diverged.get());
         }
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
+        introducedInTimeline = timeline();
         introduce(greeting);
         compareLast(new ShipWindow(link, (answer, took) -> {}, Optional.of(() -> ping(address))), start.applied());
         requireSameLast(greeting, start);
@@ -161,6 +164,10 @@ final class StandbyShipper extends RetryingSender {
         }
         send(new ShipWindow(link, this::taken, Optional.of(() -> ping(address))), start);
         return Optional.empty();
+    }
+
+    private int timeline() {
+        return source.shard().shipping().standing().history().life();
     }
 
     /** A sender whose slot has just been dropped must not undo the detachment. */
@@ -279,6 +286,10 @@ final class StandbyShipper extends RetryingSender {
         int before = 0;
         while (!closed) {
             source.checkLeads(epoch);
+            if (timeline() != introducedInTimeline) {
+                window.drain();
+                return;
+            }
             Optional<LogSlice> slice = source.read(next, fit.batching().limits(), IDLE, window::takeAnswersUntil);
             if (slice.isEmpty()) {
                 next = copyState(window).next();

@@ -53,7 +53,8 @@ public final class StandbyShippers implements AutoCloseable {
          * Returns true if a receiver that was promoted may be an independent copy, which must not fence the primary. Its history alone does
          * not tell. Blocking.
          */
-        default boolean mayBeCopy(HostedShard primary, LogHistory receiver, Function<String, NoteLink.Reply> ask) {
+        default boolean mayBeCopy(
+                HostedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
             return false;
         }
     }

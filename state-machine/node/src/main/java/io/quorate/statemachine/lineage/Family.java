@@ -1,5 +1,6 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.Peer;
 import io.quorate.wal.ship.LogHistory;
 import java.util.Comparator;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  * <p>A <em>stamp</em> is above all stamps that its author knew, and otherwise the author's wall clock. The clock thus orders only events
  * that did not know of each other.
  *
+ * @param declarations release 0.4 neither keeps nor passes them on
  * @param copies the histories that begin with the promotion of a detached standby. Such a copy and its original do not fence each other
  */
 public record Family(
@@ -25,7 +27,8 @@ public record Family(
         List<Presence> presences,
         List<Link> links,
         List<Promotion> promotions,
-        List<LogHistory> copies) {
+        List<LogHistory> copies,
+        @IfSet List<Declaration> declarations) {
     public static final Family EMPTY = new Family(List.of(), List.of(), List.of(), List.of(), List.of());
 
     /** The most addresses of a site or a link. */
@@ -120,8 +123,18 @@ public record Family(
                 Link::standby,
                 newest(Comparator.comparingLong(Link::stamp).thenComparing(Link::stage)));
         copies = reduce(copies, copy -> copy, (one, other) -> one);
+        declarations = reduce(declarations, Declaration::key, newest(Comparator.comparingLong(Declaration::stamp)));
         // Each new leader may record a promotion again, so the earliest record counts.
         promotions = pruned(reduce(promotions, Promotion::history, BinaryOperator.minBy(Promotion.ORDER)), copies);
+    }
+
+    Family(
+            List<Site> sites,
+            List<Presence> presences,
+            List<Link> links,
+            List<Promotion> promotions,
+            List<LogHistory> copies) {
+        this(sites, presences, links, promotions, copies, List.of());
     }
 
     private static <T> BinaryOperator<T> newest(Comparator<T> order) {
@@ -158,7 +171,8 @@ public record Family(
                 both(presences, other.presences),
                 both(links, other.links),
                 both(promotions, other.promotions),
-                both(copies, other.copies));
+                both(copies, other.copies),
+                both(declarations, other.declarations));
         return merged.equals(this) ? this : merged;
     }
 
@@ -186,12 +200,17 @@ public record Family(
         return merge(new Family(List.of(), List.of(), List.of(), List.of(), List.of(copy)));
     }
 
+    Family with(Declaration declaration) {
+        return merge(new Family(List.of(), List.of(), List.of(), List.of(), List.of(), List.of(declaration)));
+    }
+
     long nextStamp(long nowMillis) {
         return Stream.of(
                         sites.stream().map(Site::stamp),
                         presences.stream().map(Presence::stamp),
                         links.stream().map(Link::stamp),
-                        promotions.stream().map(Promotion::stamp))
+                        promotions.stream().map(Promotion::stamp),
+                        declarations.stream().map(Declaration::stamp))
                 .flatMap(stamps -> stamps)
                 .reduce(nowMillis, (next, stamp) -> Math.max(next, stamp + 1));
     }
@@ -208,16 +227,72 @@ public record Family(
         return links.stream().filter(link -> link.standby.equals(standby)).findAny();
     }
 
+    Optional<Declaration> declared(Side side, Declaration.Item item, String subject) {
+        List<Object> key = List.of(side, item, subject);
+        return declarations.stream().filter(found -> found.key().equals(key)).findAny();
+    }
+
+    /** Returns a side's latest promotion. */
+    Optional<Promotion> promotionOf(Side side) {
+        return promotions.stream().filter(found -> found.side.equals(side)).max(Promotion.ORDER);
+    }
+
+    /** Returns true if the side's shard was split. */
+    boolean isSplit(Side side) {
+        return splitOf(side).isPresent();
+    }
+
+    private Optional<Promotion> splitOf(Side side) {
+        return promotions.stream()
+                .filter(found -> found.side.equals(side) && FamilyMember.isSplit(this, found))
+                .findAny();
+    }
+
+    /** Returns true if a log is that of a half of the side's shard, or of one of its descendants. */
+    boolean isHalfOf(Side side, LogHistory history) {
+        return splitOf(side)
+                .map(split -> split.history.lives())
+                .filter(lives -> new LogHistory(lives.subList(0, lives.size() - 1)).isContinuedBy(history))
+                .isPresent();
+    }
+
+    /** Returns true if the other side may take writes beside this one, and no rule would fence either. */
+    boolean mustWatch(Side own, Side other) {
+        return areUnlinked(own, other)
+                || Stream.of(own, other).flatMap(side -> splitOf(side).stream()).anyMatch(split -> promotions.stream()
+                        .anyMatch(rival -> !rival.equals(split) && rival.stamp >= split.stamp));
+    }
+
+    /**
+     * Records that a side's generations up to the given one were removed. A standby that was removed cannot promote itself, so any node
+     * confirms that in its place.
+     */
+    Family withRemoval(Side side, long removedUpTo) {
+        Family next = presenceOf(side)
+                .filter(presence -> !presence.isRemoved() && removedUpTo >= presence.generation)
+                .map(presence -> with(presence.removedUpTo(presence.generation)))
+                .orElse(this);
+        return next.presenceOf(side)
+                .filter(Presence::isRemoved)
+                .flatMap(presence -> next.linkOf(side))
+                .filter(Link::isArmed)
+                .map(link -> next.with(FamilyMember.confirmed(link)))
+                .orElse(next);
+    }
+
     List<Link> linksFrom(Side primary) {
         return links.stream()
                 .filter(link -> link.attachment.primary.equals(primary))
                 .toList();
     }
 
-    /** Returns true if the side has heard of its detachment, and has neither shipped to another nor replaced one since. */
+    /** Returns true if the side has heard of its detachment, and has neither shipped to another, nor replaced or restored one since. */
     boolean isDetached(Side side) {
         return linkOf(side)
                 .filter(own -> own.stage == Stage.DETACHED)
+                .filter(own -> declared(side, Declaration.Item.RESTORED, "")
+                        .filter(restored -> restored.value() >= own.stamp)
+                        .isEmpty())
                 .filter(own -> linksFrom(side).stream().noneMatch(link -> link.stamp > own.stamp))
                 .filter(own -> promotions.stream().noneMatch(it -> it.side.equals(side) && it.stamp > own.stamp))
                 .isPresent();
@@ -233,13 +308,21 @@ public record Family(
                         .toList();
     }
 
-    /** Returns true if neither side has shipped to the other, as when one was restored, so that no promotion need order them. */
+    /** Returns true if neither side follows the other now, so that a restore can have made both writable without a promotion. */
     boolean areUnlinked(Side one, Side other) {
         return Stream.of(one, other)
                         .allMatch(side ->
                                 presenceOf(side).filter(Presence::isRemoved).isEmpty())
-                && links.stream().noneMatch(link -> List.of(link.standby, link.attachment.primary)
-                        .containsAll(List.of(one, other)));
+                && links.stream()
+                        .filter(link -> link.isArmed() && !wasPromotedSince(link))
+                        .noneMatch(link ->
+                                List.of(link.standby, link.attachment.primary).containsAll(List.of(one, other)));
+    }
+
+    boolean wasPromotedSince(Link link) {
+        return promotionOf(link.standby)
+                .filter(later -> later.stamp > link.stamp)
+                .isPresent();
     }
 
     List<String> addressesOf(Side side) {

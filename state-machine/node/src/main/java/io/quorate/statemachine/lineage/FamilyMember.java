@@ -1,5 +1,6 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.statemachine.lineage.Declaration.Item;
 import io.quorate.statemachine.lineage.Family.Attachment;
 import io.quorate.statemachine.lineage.Family.Link;
 import io.quorate.statemachine.lineage.Family.Presence;
@@ -13,6 +14,7 @@ import io.quorate.wal.ship.ShardGuard;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.Predicate;
 
 /**
@@ -39,7 +41,7 @@ record FamilyMember(
 
     /** Adds this shard's role, and its promotion if that is new. */
     Family recordIn(Family family, long nowMillis) {
-        Family next = withSplit(withPresence(family, isHeld(family), nowMillis));
+        Family next = withSplit(withPresence(withRecovery(family, nowMillis), isHeld(family), nowMillis));
         return unrecordedPromotion(family)
                 .map(promoted -> family.isDetached(side()) ? next.withCopy(promoted) : takeOver(next, nowMillis))
                 .orElse(next);
@@ -49,32 +51,61 @@ record FamilyMember(
         return splitAfter
                 .filter(last -> history.life() < LogHistory.MOST && !family.isDetached(side()))
                 .map(last -> history.promoted(descriptor.groupId(), last, false))
-                .map(halves -> family.with(new Promotion(side(), generation(), halves, family.nextStamp(SPLIT_STAMP))))
+                .map(halves -> family.with(new Promotion(side(), generation(), halves, family.nextStamp(SPLIT_STAMP)))
+                        .with(new Declaration(
+                                side(), Item.SPLIT, descriptor.groupId().toString(), 0, halves.life(), "")))
                 .orElse(family);
     }
 
-    /** Returns true if a promotion is the record of a split: the first with such a stamp, by a group that was the primary already. */
+    /**
+     * Returns true if a promotion is the record of a split. Release 0.4 declares none, but the first promotion with such a stamp is one if its
+     * group was the primary already.
+     */
     static boolean isSplit(Family family, Promotion promotion) {
         List<LogLife> lives = promotion.history().lives();
-        return lives.get(lives.size() - 1)
-                        .group()
-                        .equals(lives.get(lives.size() - 2).group())
-                && family.promotions().stream()
-                        .filter(known -> known.stamp() >= SPLIT_STAMP)
-                        .min(Promotion.ORDER)
-                        .equals(Optional.of(promotion));
+        String group = lives.get(lives.size() - 1).group().toString();
+        return family.declared(promotion.side(), Item.SPLIT, group)
+                        .filter(split -> split.value() == lives.size())
+                        .isPresent()
+                || lives.get(lives.size() - 1)
+                                .group()
+                                .equals(lives.get(lives.size() - 2).group())
+                        && family.promotions().stream()
+                                .filter(known -> known.stamp() >= SPLIT_STAMP)
+                                .min(Promotion.ORDER)
+                                .equals(Optional.of(promotion));
     }
 
     /** Records the last promotion as one that replaces the primary, even if the standby has heard of a detachment meanwhile. */
     Family takeOver(Family family, long nowMillis) {
-        return Timelines.lastPromotion(descriptor, history)
+        return lastPromotion(family)
                 .map(promoted ->
                         family.with(new Promotion(side(), generation(), promoted, family.nextStamp(nowMillis))))
                 .orElse(family);
     }
 
+    private Optional<LogHistory> lastPromotion(Family family) {
+        return Timelines.lastPromotion(
+                descriptor, history, group -> family.declared(side(), Item.RECOVERED_STANDBY, group.toString())
+                        .isPresent());
+    }
+
+    /** The promotion of a former primary that was recovered looks just like the recovery of a primary. */
+    private Family withRecovery(Family family, long nowMillis) {
+        UUID group = descriptor.groupId();
+        boolean due = standby
+                && descriptor.generation().value() != generation()
+                && history.lives().stream().noneMatch(life -> life.group().equals(group))
+                && family.declared(side(), Item.RECOVERED_STANDBY, group.toString())
+                        .isEmpty();
+        return due
+                ? family.with(new Declaration(
+                        side(), Item.RECOVERED_STANDBY, group.toString(), family.nextStamp(nowMillis), 1, ""))
+                : family;
+    }
+
     private Optional<LogHistory> unrecordedPromotion(Family family) {
-        return Timelines.lastPromotion(descriptor, history)
+        return lastPromotion(family)
                 .filter(promoted -> !standby && !family.copies().contains(promoted))
                 .filter(promoted -> family.promotions().stream()
                         .noneMatch(
@@ -154,7 +185,7 @@ record FamilyMember(
     }
 
     /**
-     * Returns true if a promoted log that has left this one is an independent copy, or may yet be recorded as one.
+     * Returns true if a promoted log that has left this one is an independent copy, may yet be recorded as one, or has to yield itself.
      *
      * @param couldHoldIt tells the sides that may have that log
      */
@@ -164,11 +195,13 @@ record FamilyMember(
         }
         boolean recorded = family.promotions().stream()
                 .anyMatch(promotion -> promotion.history().sharedWith(other) > history.sharedWith(other));
-        return !recorded
-                && family.links().stream()
-                        .filter(link -> link.stage() == Stage.DETACHING || link.stage() == Stage.DETACHED)
-                        .map(Link::standby)
-                        .anyMatch(couldHoldIt.and(it -> !it.equals(side())));
+        if (recorded) {
+            return !standby && successor(family).isEmpty();
+        }
+        return family.links().stream()
+                .filter(link -> link.stage() == Stage.DETACHING || link.stage() == Stage.DETACHED)
+                .map(Link::standby)
+                .anyMatch(couldHoldIt.and(it -> !it.equals(side())));
     }
 
     private boolean isOwn(Promotion promotion) {

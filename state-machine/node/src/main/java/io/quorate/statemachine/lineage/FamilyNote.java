@@ -1,5 +1,6 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.ClusterId;
 import java.util.Optional;
 import java.util.UUID;
@@ -10,6 +11,14 @@ import java.util.UUID;
  * @param attachment present if the sender is about to ship to the receiver
  */
 record FamilyNote(Side from, UUID root, Family family, Optional<Family.Attachment> attachment) {
-    /** The receiver's cluster, how its node serves the log now, and all that it knows of the family. */
-    record Answer(ClusterId cluster, ShardRole role, Family family) {}
+    /**
+     * The receiver's cluster, how its node serves the log now, and all that it knows of the family.
+     *
+     * @param halves whether the shard was split, and the node has a half that takes writes
+     */
+    record Answer(
+            ClusterId cluster,
+            ShardRole role,
+            Family family,
+            @IfSet boolean halves) {}
 }

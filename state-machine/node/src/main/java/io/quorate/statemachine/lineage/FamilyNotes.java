@@ -8,6 +8,7 @@ import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
@@ -42,20 +43,30 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
         Family.Attachment attachment =
                 new Family.Attachment(member.side(), member.generation(), slot, target.addresses());
         FamilyNote note = new FamilyNote(
-                member.side(), key.root(), local.recorded(store.get(key), key, member), Optional.of(attachment));
+                member.side(),
+                key.root(),
+                LocalFamilies.declared(local.recorded(store.get(key), key, member), primary),
+                Optional.of(attachment));
         PartnerCalls.answerIn(ask.apply(LineageStore.print(note)))
                 .ifPresent(answer -> store.update(key, known -> answer.family()));
         store.flush();
     }
 
-    /** The question tells the receiver nothing. One that refuses it keeps no lineage, so its history decides. */
+    /**
+     * The question tells the receiver nothing. One that refuses it keeps no lineage, so its history decides. Nor is there a family within one
+     * cluster, where a receiver is a copy if it left this log before its slot's position.
+     */
     @Override
-    public boolean mayBeCopy(HostedShard primary, LogHistory receiver, Function<String, NoteLink.Reply> ask) {
+    public boolean mayBeCopy(
+            HostedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
         FamilyMember member = LocalFamilies.memberOf(primary);
         FamilyKey key = member.key().orElseThrow();
         NoteLink.Reply reply = ask.apply(
                 LineageStore.print(new FamilyNote(member.side(), key.root(), Family.EMPTY, Optional.empty())));
         Optional<FamilyNote.Answer> answer = PartnerCalls.answerIn(reply);
+        if (answer.filter(it -> it.cluster().equals(cluster)).isPresent()) {
+            return member.history().branchPoint(receiver).compareTo(slotPosition) < 0;
+        }
         return member.mayBeCopy(
                 store.get(key).merge(answer.map(FamilyNote.Answer::family).orElse(Family.EMPTY)),
                 receiver,
@@ -76,7 +87,7 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
         FamilyKey key = new FamilyKey(shard, note.root());
         // Within a cluster, several standbys of one shard are promoted on purpose, as in a split.
         if (note.from().cluster().equals(cluster)) {
-            return answer(ShardRole.NONE, Family.EMPTY);
+            return answer(new FamilyNote.Answer(cluster, ShardRole.NONE, Family.EMPTY, false));
         }
         Optional<FamilyMember> standby = local.replica(shard)
                 .map(LocalFamilies::memberOf)
@@ -100,7 +111,7 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
                     .join();
         }
         return store.flush() || note.attachment().isPresent()
-                ? answer(local.roleOf(key), store.get(key))
+                ? answer(new FamilyNote.Answer(cluster, local.roleOf(key), store.get(key), local.servesHalfOf(key)))
                 : ShipAnswer.refused(
                         RejectReason.UNAVAILABLE,
                         "the node is stopping, or cannot write its file " + LineageStore.FILE);
@@ -134,15 +145,16 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
                                 merged.presences(),
                                 merged.links(),
                                 merged.promotions(),
-                                merged.copies())
+                                merged.copies(),
+                                merged.declarations())
                         .anyMatch(items -> items.size() > MAX_ITEMS);
         return tooLarge
                 ? Optional.of("the lineage of shard " + key.shard() + " is at its limit of " + MAX_ITEMS + " records")
                 : Optional.empty();
     }
 
-    private ShipAnswer answer(ShardRole role, Family family) {
-        return NoteLink.answer(LineageStore.print(new FamilyNote.Answer(cluster, role, family)));
+    private static ShipAnswer answer(FamilyNote.Answer answer) {
+        return NoteLink.answer(LineageStore.print(answer));
     }
 
     @Override

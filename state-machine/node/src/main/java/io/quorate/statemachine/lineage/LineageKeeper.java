@@ -1,10 +1,12 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.lineage.Family.Promotion;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.NoteLink;
@@ -29,13 +31,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Keeps the lineage of one serving node: records it, spreads it, and fences the primaries that have a successor. Thread-safe. */
 public final class LineageKeeper implements AutoCloseable {
+    private static final Logger log = LoggerFactory.getLogger(LineageKeeper.class);
     private static final long TICK_MILLIS = 500;
 
     /** How long silent nodes delay a start or a command. The calls to them continue. */
@@ -73,6 +80,8 @@ public final class LineageKeeper implements AutoCloseable {
     /** The count for which asking has begun. Only the ticks use it. */
     private long askedAt = -1;
 
+    private volatile Optional<Consumer<PossibleLoss>> losses = Optional.empty();
+
     /** Reads the stored lineage, and fences the host's replicas by it. Call it before the host listens. */
     public LineageKeeper(
             ClusterId cluster, Peer self, Path directory, ShardHost host, Function<String, NoteLink> connect)
@@ -98,8 +107,13 @@ public final class LineageKeeper implements AutoCloseable {
         host.authority().restrict(this::refusal);
     }
 
-    /** Begins the periodic work, which ends with the host. */
-    public void start() {
+    /**
+     * Begins the periodic work, which ends with the host.
+     *
+     * @param recorder makes a loss durable, or throws an {@link AdminException}
+     */
+    public void start(Consumer<PossibleLoss> recorder) {
+        losses = Optional.of(recorder);
         tick();
         NodeExecutors executors = host.executors();
         PeriodicWork.handOff(
@@ -119,6 +133,7 @@ public final class LineageKeeper implements AutoCloseable {
         if (threads.isShutdown()) {
             return;
         }
+        local.declareLosses();
         refresh();
         long awakenings = host.authority().awakenings();
         if (askedAt != awakenings) {
@@ -132,6 +147,26 @@ public final class LineageKeeper implements AutoCloseable {
         }
         spread.spread();
         partners.callDue(local.served());
+        store.keys().forEach(key -> local.led(key).ifPresent(this::recordLosses));
+    }
+
+    /** Records what a promoted shard has lost with its predecessor. If that fails, the next check tries again. */
+    private void recordLosses(HostedShard replica) {
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        Declarations declared = new Declarations(member, familyOf(member));
+        List<PossibleLoss> due = declared.dueLosses(System.currentTimeMillis());
+        if (due.isEmpty() || losses.isEmpty()) {
+            return;
+        }
+        try {
+            due.forEach(losses.get());
+            update(replica, (same, family) -> declared.withLossesReported(System.currentTimeMillis()));
+        } catch (AdminException e) {
+            log.warn(
+                    "[{}] cannot record what it lacks of its predecessor yet: {}",
+                    member.side().shard(),
+                    e.getMessage());
+        }
     }
 
     /** Refuses a primary that has a successor, or that may have missed one while its node did not run. */
@@ -181,10 +216,65 @@ public final class LineageKeeper implements AutoCloseable {
         update(replica, (member, family) -> member.takeOver(family, System.currentTimeMillis()));
     }
 
-    /** Records an operator's promotion, and tells the other sides if they can be reached. Blocking. */
-    public void promoted(HostedShard replica) {
-        update(replica, (member, family) -> member.recordIn(family, System.currentTimeMillis()))
+    /**
+     * Records an operator's promotion, and tells the other sides if they can be reached. Blocking.
+     *
+     * @return what the shard lacks of its predecessor
+     */
+    public List<String> promoted(HostedShard replica) {
+        Optional<FamilyKey> key =
+                update(replica, (member, family) -> member.recordIn(family, System.currentTimeMillis()));
+        if (key.isEmpty()) {
+            return List.of();
+        }
+        recordLosses(replica);
+        exchange(key.get(), false);
+        return new Declarations(LocalFamilies.memberOf(replica), store.get(key.get()))
+                .notCarriedOver(DeclaredVoters.among(replica.status().peers()), LocalFamilies.receiversOf(replica));
+    }
+
+    /** Returns why a standby must not be promoted: its successor was split, and a half answers that it takes writes. Blocking. */
+    public Optional<String> objectionToPromotion(HostedShard replica) {
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        Optional<Successor> split = successorOf(replica).filter(successor -> member.standby() && successor.split());
+        if (split.isEmpty()) {
+            return Optional.empty();
+        }
+        Side side = split.get().side();
+        List<PartnerCalls.Target> targets = split.get().target().addresses().stream()
+                .map(address -> new PartnerCalls.Target(member.key().orElseThrow(), side, address))
+                .toList();
+        AtomicBoolean halves = new AtomicBoolean();
+        await(partners.probe(targets, (target, answer) -> halves.compareAndSet(false, answer.halves())), WAIT_MILLIS);
+        return Optional.of(side + " took its place, and was split since; its halves take the writes, and nothing can"
+                        + " fence them. To continue here instead, demote or remove them first")
+                .filter(why -> halves.get());
+    }
+
+    /** Asks the other sides for news, and acts on it, before a standby promotes itself. Blocking. */
+    public void askBeforeTakeover(HostedShard replica) {
+        LocalFamilies.memberOf(replica).key().filter(store::has).ifPresent(key -> {
+            exchange(key, false);
+            await(local.obey(key).copy(), WAIT_MILLIS);
+        });
+    }
+
+    /** Tells the standbys that a shard now has striped files, if they can be reached. Blocking. */
+    public void gotFiles(HostedShard replica) {
+        update(replica, (member, family) -> LocalFamilies.declared(family, replica))
                 .ifPresent(key -> exchange(key, false));
+    }
+
+    /** Ends the finding about a standby that has no slot here, and returns whether one has this name. Blocking. */
+    public boolean giveUp(HostedShard replica, String name) {
+        FamilyMember own = LocalFamilies.memberOf(replica);
+        if (new Declarations(own, familyOf(own)).linkNamed(name).isEmpty()) {
+            return false;
+        }
+        update(replica, (member, family) -> new Declarations(member, family)
+                .givingUp(name, System.currentTimeMillis()));
+        await(spread.exchange(false), WAIT_MILLIS);
+        return true;
     }
 
     /** Records that a slot was dropped, and tells its standby if that can be reached. Blocking. */
@@ -237,7 +327,7 @@ public final class LineageKeeper implements AutoCloseable {
         if (obstacle.isPresent()) {
             update(replica, (member, family) -> member.withPresence(family, true, System.currentTimeMillis()));
         }
-        return obstacle.map(why -> describeHeld(restored, why));
+        return obstacle.map(new FamilyFindings(restored, familyOf(restored))::describeHeld);
     }
 
     /** Returns true if a restore has left this shard a standby. */
@@ -246,49 +336,23 @@ public final class LineageKeeper implements AutoCloseable {
         return member.isHeld(familyOf(member));
     }
 
-    /** A promotion would fence a successor that takes the writes, so it is the next step only if none is known. */
-    private static ClusterFinding heldFinding(FamilyMember member, Family family) {
-        String shard = member.descriptor().shard().value();
-        return new ClusterFinding(
-                ClusterFinding.Code.RESTORE_FENCED,
-                "",
-                shard,
-                describeHeld(member, member.restoreObstacle(family).orElse("its standby did not answer then")),
-                member.successor(family).isPresent()
-                        ? List.of(NextAction.giveUp("shards", "remove", shard))
-                        : List.of(NextAction.WAIT, NextAction.giveUp("standby", "promote", shard)));
-    }
-
-    private static String describeHeld(FamilyMember member, String why) {
-        ShardId shard = member.descriptor().shard();
-        return "shard " + shard + " is restored as a standby and takes no writes, because " + why
-                + ". If the other side takes writes, remove this one. If that is gone, or this one is to replace it, run"
-                + " 'quorate standby promote " + shard + "'";
-    }
-
-    /** Returns findings for the shards of this node, and that a restore has left a standby, or writable beside another. */
+    /** Returns the findings of the families of this node's shards. */
     public List<ClusterFinding> findings() {
         List<ClusterFinding> findings = new ArrayList<>();
         for (FamilyKey key : store.keys()) {
             Family family = store.get(key);
-            String shard = key.shard().value();
-            local.replica(key)
-                    .filter(replica -> replica.status().leads())
-                    .map(LocalFamilies::memberOf)
-                    .filter(member -> member.isHeld(family))
-                    .ifPresent(member -> findings.add(heldFinding(member, family)));
-            if (local.roleOf(key) == ShardRole.PRIMARY) {
-                partners.writableSides(key)
-                        .forEach((side, address) -> findings.add(new ClusterFinding(
-                                ClusterFinding.Code.TWO_SIDES,
-                                "",
-                                shard,
-                                side + " at " + address
-                                        + " also takes writes, because one of the two was restored while the other"
-                                        + " was unreachable; run 'quorate standby demote " + shard
-                                        + "' at the outdated one",
-                                List.of(NextAction.INSPECT))));
-            }
+            boolean writable = local.roleOf(key) == ShardRole.PRIMARY;
+            Map<Side, String> rivals = writable || local.servesHalfOf(key) ? partners.writableSides(key) : Map.of();
+            rivals.forEach((side, address) ->
+                    findings.add(FamilyFindings.ofWritableSide(family, local.sideOf(key), side, address)));
+            local.led(key).ifPresent(replica -> {
+                FamilyFindings own = new FamilyFindings(LocalFamilies.memberOf(replica), family);
+                own.ofRestore().ifPresent(findings::add);
+                // The standbys may be those of a rival.
+                if (writable && rivals.isEmpty()) {
+                    findings.addAll(own.ofStandbys(LocalFamilies.receiversOf(replica)));
+                }
+            });
         }
         return findings;
     }
@@ -302,7 +366,10 @@ public final class LineageKeeper implements AutoCloseable {
     /** Returns the shard in another cluster that has replaced this one, if it is known. */
     public Optional<Successor> successorOf(HostedShard replica) {
         FamilyMember member = LocalFamilies.memberOf(replica);
-        Family family = familyOf(member);
+        return successorOf(member, familyOf(member));
+    }
+
+    static Optional<Successor> successorOf(FamilyMember member, Family family) {
         return member.successor(family)
                 .filter(promotion -> !family.addressesOf(promotion.side()).isEmpty())
                 .map(promotion -> successor(member, family, promotion));
@@ -344,11 +411,20 @@ public final class LineageKeeper implements AutoCloseable {
         }
         Map<FamilyKey, ShardRole> roles = new ConcurrentHashMap<>();
         BinaryOperator<ShardRole> higher = BinaryOperator.maxBy(Comparator.naturalOrder());
-        await(partners.probe(targets, (target, role) -> roles.merge(target.key(), role, higher)), PROBE_MILLIS);
+        await(
+                partners.probe(targets, (target, answer) -> roles.merge(target.key(), answer.role(), higher)),
+                PROBE_MILLIS);
         for (SavedFamily item : saved) {
             ShardRole now = roles.get(item.key());
             if (now == null || now.compareTo(item.role()) < 0) {
-                store.update(item.key(), known -> local.withSite(known.merge(item.family()), item.key()));
+                FamilyKey key = item.key();
+                store.update(
+                        key,
+                        known -> Declarations.withRestore(
+                                local.withSite(known.merge(item.family()), key),
+                                local.sideOf(key),
+                                new Side(origin, key.shard()),
+                                System.currentTimeMillis()));
             }
         }
         store.flush();

@@ -93,15 +93,19 @@ final class LineageSpread implements PeerTransport.Receiver {
         return transport
                 .call(peer.address(), Bytes.utf8(LineageStore.print(request)), TIMEOUT)
                 .thenAcceptAsync(
-                        answer -> take(contact, all, LineageStore.parse(answer.utf8(), Lineage.class)), workers)
+                        answer -> take(contact, request, LineageStore.parse(answer.utf8(), Lineage.class)), workers)
                 .handle((done, failure) -> ended(contact, failure == null));
     }
 
-    private synchronized void take(Contact contact, boolean all, Lineage answer) {
-        contact.answered |= all;
+    /** Release 0.4 drops the declarations, and must not be sent them again and again. */
+    private synchronized void take(Contact contact, Request request, Lineage answer) {
+        contact.answered |= request.all();
+        Map<FamilyKey, Family> sent =
+                request.lineage().items().stream().collect(Collectors.toMap(Lineage.Item::key, Lineage.Item::family));
         for (Lineage.Item item : answer.items()) {
             Family merged = store.update(item.key(), known -> item.family());
-            contact.knows.put(item.key(), merged.equals(item.family()) ? merged : item.family());
+            Family told = item.family().merge(sent.getOrDefault(item.key(), Family.EMPTY));
+            contact.knows.put(item.key(), merged.equals(told) ? merged : told);
         }
     }
 

@@ -2,12 +2,20 @@ package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.authority.Ruling;
 import io.quorate.statemachine.authority.ShardFact;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.lineage.Family.Link;
 import io.quorate.statemachine.lineage.Family.Promotion;
 import io.quorate.statemachine.lineage.Family.Site;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
@@ -16,6 +24,7 @@ import io.quorate.wal.log.Ordering;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShardGuard;
+import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +79,7 @@ final class LocalFamilies {
         return replica(key.shard()).filter(replica -> memberOf(replica).key().equals(Optional.of(key)));
     }
 
-    private Optional<HostedShard> led(FamilyKey key) {
+    Optional<HostedShard> led(FamilyKey key) {
         return replica(key).filter(replica -> replica.status().leads());
     }
 
@@ -94,6 +103,59 @@ final class LocalFamilies {
                 .orElse(ShardRole.NONE);
     }
 
+    /** Returns true if a shard was split, and this node has a half of it that takes writes. */
+    boolean servesHalfOf(FamilyKey key) {
+        Family family = store.get(key);
+        return family.isSplit(sideOf(key))
+                && host.all().stream()
+                        .flatMap(any -> replica(any.descriptor().shard()).stream())
+                        .map(LocalFamilies::memberOf)
+                        .anyMatch(half -> !half.standby() && family.isHalfOf(sideOf(key), half.history()));
+    }
+
+    /** Returns where a shard's slots ship its log to. */
+    static List<ShipTarget> receiversOf(HostedShard replica) {
+        return replica.slots().stream()
+                .map(status -> status.slot().target())
+                .filter(target -> !target.isEmpty() && !ArchiveTarget.isOne(target))
+                .map(ShipTarget::parse)
+                .toList();
+    }
+
+    /** Adds a primary's voters and files. A leader that is still replaying its log may not see them all. */
+    static Family declared(Family family, HostedShard replica) {
+        if (replica.shipping().fencing().readyEpoch().isEmpty()) {
+            return family;
+        }
+        return new Declarations(memberOf(replica), family)
+                .withPrimary(
+                        DeclaredVoters.among(replica.status().peers()),
+                        UserFiles.hasAny(replica.objects()),
+                        System.currentTimeMillis());
+    }
+
+    /** Declares the unacknowledged losses of the cluster's shards, if this node leads the metadata. It reads the disk. */
+    void declareLosses() {
+        Optional<HostedShard> metadata = host.find(ShardId.METADATA)
+                .filter(replica -> !store.isEmpty()
+                        && replica.shipping().fencing().readyEpoch().isPresent());
+        if (metadata.isEmpty()) {
+            return;
+        }
+        Map<ShardId, List<PossibleLoss>> losses;
+        try {
+            losses = MetadataShard.local(metadata.get()).list(LossOps.PREFIX).values().stream()
+                    .map(json -> AdminJson.read(json, PossibleLoss.class))
+                    .collect(Collectors.groupingBy(PossibleLoss::shard));
+        } catch (AdminException unreadable) {
+            return; // The status reports that, and the next check tries again.
+        }
+        for (FamilyKey key : store.keys()) {
+            List<PossibleLoss> own = losses.getOrDefault(key.shard(), List.of());
+            store.update(key, family -> Declarations.withLosses(family, sideOf(key), own, System.currentTimeMillis()));
+        }
+    }
+
     void recordAll() {
         for (HostedShard replica : host.served().active()) {
             // A guard needs a family even if the standby's release keeps none.
@@ -115,7 +177,10 @@ final class LocalFamilies {
     }
 
     void record(FamilyKey key) {
-        led(key).ifPresent(replica -> record(key, memberOf(replica)));
+        led(key).ifPresent(replica -> {
+            record(key, memberOf(replica));
+            store.update(key, family -> declared(family, replica));
+        });
         store.update(key, family -> withRemoval(family, key));
     }
 
@@ -142,23 +207,13 @@ final class LocalFamilies {
                 : family.with(site);
     }
 
-    /** A standby that was removed cannot promote itself, so any node confirms that in its place. */
     private Family withRemoval(Family family, FamilyKey key) {
         long removedUpTo = host.authority()
                 .facts()
                 .of(key.shard())
                 .map(fact -> fact.generation().created().value() - (fact.stage() == ShardFact.Stage.REMOVED ? 0 : 1))
                 .orElse(0L);
-        Family next = family.presenceOf(sideOf(key))
-                .filter(presence -> !presence.isRemoved() && removedUpTo >= presence.generation())
-                .map(presence -> family.with(presence.removedUpTo(presence.generation())))
-                .orElse(family);
-        return next.presenceOf(sideOf(key))
-                .filter(Family.Presence::isRemoved)
-                .flatMap(presence -> next.linkOf(presence.side()))
-                .filter(Link::isArmed)
-                .map(link -> next.with(FamilyMember.confirmed(link)))
-                .orElse(next);
+        return family.withRemoval(sideOf(key), removedUpTo);
     }
 
     /** Begins what a family demands of a shard that this node leads. The result never fails, and a failed change is due again. */
@@ -220,6 +275,10 @@ final class LocalFamilies {
         fencing.stopWaitingForPrimary();
         // Without its guard, the standby neither begins nor continues a promotion through the arbiter.
         boolean dropsGuard = member.hasLostPrimary(family)
+                && replica.shipping()
+                        .standing()
+                        .fork()
+                        .isEmpty() // The guard of a former primary is that of its rejoin.
                 && !member.guard().isAbsent()
                 && !member.guard().needsLease();
         CompletableFuture<Boolean> disarmed = dropsGuard

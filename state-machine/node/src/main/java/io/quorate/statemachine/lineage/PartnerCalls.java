@@ -113,14 +113,15 @@ final class PartnerCalls {
                 attempts.put(
                         target,
                         answer.filter(it -> it.cluster().equals(target.side().cluster()))
-                                .map(it -> answered(target, it.family().merge(sent), it.role()))
+                                .map(it -> answered(
+                                        target, it.family().merge(sent), it.halves() ? ShardRole.PRIMARY : it.role()))
                                 .orElseGet(() -> failed(target, sent, reply)));
             }
         }
     }
 
     private Attempt answered(Target target, Family family, ShardRole role) {
-        boolean watched = family.areUnlinked(ownSide(target.key()), target.side());
+        boolean watched = family.mustWatch(ownSide(target.key()), target.side());
         return new Attempt(
                 family, watched ? Optional.of(System.nanoTime() + WATCH.toNanos()) : Optional.empty(), false, role);
     }
@@ -172,20 +173,20 @@ final class PartnerCalls {
     }
 
     /** Asks how these sides serve their logs, and tells them nothing. The result completes when each address has answered or failed. */
-    CompletableFuture<Void> probe(List<Target> targets, BiConsumer<Target, ShardRole> roles) {
+    CompletableFuture<Void> probe(List<Target> targets, BiConsumer<Target, FamilyNote.Answer> answers) {
         return CompletableFuture.allOf(
                 targets.stream().collect(Collectors.groupingBy(Target::address)).entrySet().stream()
                         .map(batch -> CompletableFuture.runAsync(
-                                () -> probe(batch.getKey(), batch.getValue(), roles), threads))
+                                () -> probe(batch.getKey(), batch.getValue(), answers), threads))
                         .toArray(CompletableFuture<?>[]::new));
     }
 
-    private void probe(String address, List<Target> batch, BiConsumer<Target, ShardRole> roles) {
+    private void probe(String address, List<Target> batch, BiConsumer<Target, FamilyNote.Answer> answers) {
         try (NoteLink link = connect.apply(address)) {
             for (Target target : batch) {
                 answerIn(send(link, target, Family.EMPTY))
                         .filter(answer -> answer.cluster().equals(target.side().cluster()))
-                        .ifPresent(answer -> roles.accept(target, answer.role()));
+                        .ifPresent(answer -> answers.accept(target, answer));
             }
         }
     }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** Compares the histories of logs that began as one. Pure. */
 final class Timelines {
@@ -34,8 +35,13 @@ final class Timelines {
         return history.lives().get(history.life() - 1);
     }
 
-    /** Returns the history up to the shard's last promotion, if it has had one since it last followed a primary. Restores and recoveries are none. */
-    static Optional<LogHistory> lastPromotion(ShardDescriptor shard, LogHistory history) {
+    /**
+     * Returns the history up to the shard's last promotion, if it has had one since it last followed a primary. Restores and recoveries are none.
+     *
+     * @param beganAsStandby tells the groups whose recovery began no timeline
+     */
+    static Optional<LogHistory> lastPromotion(
+            ShardDescriptor shard, LogHistory history, Predicate<UUID> beganAsStandby) {
         Set<UUID> own = new HashSet<>();
         for (Generation at = shard.generation().created(); at.compareTo(shard.generation()) <= 0; at = at.recovered()) {
             own.add(ShardDescriptor.groupId(shard.cluster(), shard.shard(), at));
@@ -43,8 +49,9 @@ final class Timelines {
         List<LogLife> lives = history.lives();
         for (int i = lives.size() - 1; i > 0 && own.contains(lives.get(i).group()); i--) {
             UUID before = lives.get(i - 1).group();
-            boolean recovery =
-                    own.contains(before) && !before.equals(lives.get(i).group());
+            boolean recovery = own.contains(before)
+                    && !before.equals(lives.get(i).group())
+                    && !beganAsStandby.test(lives.get(i).group());
             if (!recovery && !lives.get(i).besides()) {
                 return Optional.of(new LogHistory(lives.subList(0, i + 1)));
             }

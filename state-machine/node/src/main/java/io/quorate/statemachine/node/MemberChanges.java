@@ -372,6 +372,26 @@ final class MemberChanges {
         remove(asFound(shard), node, purpose);
     }
 
+    /** Removes a member whose data is given up. A Raft or Paxos shard keeps the place of a voter. */
+    void removeLost(ShardId shard, NodeId node) {
+        MemberCondition condition = asFound(shard);
+        Optional<Peer> member = condition.expected().on(node);
+        if (calls.awaitLeaderOrMaster(shard, calls.deadline()).isMultiMaster()) {
+            remove(condition, node, Purpose.GIVE_UP);
+        } else {
+            member.ifPresent(peer -> takeOut(condition, peer));
+            remove(shard, node, Purpose.REPLACE);
+        }
+    }
+
+    /** A restore keeps places for voters that this cluster never had. */
+    private boolean keepsPlace(ShardId shard, NodeId node) {
+        return calls.shards(calls.deadline()).stream()
+                .filter(record -> record.descriptor().shard().equals(shard))
+                .flatMap(record -> record.declared().vacancies().stream())
+                .anyMatch(vacancy -> vacancy.left().equals(node));
+    }
+
     /** The same under a condition; returns the expected members with this change. */
     ShardMembers remove(MemberCondition condition, NodeId node) {
         return remove(condition, node, Purpose.SHRINK);
@@ -382,7 +402,7 @@ final class MemberChanges {
         ShardId shard = condition.shard();
         // before anything changes: that there is no such node is a refusal
         Optional<Peer> found = condition.expected().on(node).or(() -> registered(node, deadline));
-        if (found.isEmpty() && new CompletedChanges(calls, progress).wasRemoved(node)) {
+        if (found.isEmpty() && (new CompletedChanges(calls, progress).wasRemoved(node) || keepsPlace(shard, node))) {
             ReplicaStatus status = calls.awaitLeaderOrMaster(shard, deadline);
             condition.checkRemoval(status, node);
             if (!status.isMultiMaster()) { // The shard may still keep a place for it.

@@ -67,7 +67,7 @@ public final class NodeModules {
 
     /** As {@link ClusterAdmin#removePeer(ShardId, NodeId)}, for a member whose writes an operator has agreed to give up. */
     public static void removeLost(ClusterAdmin admin, ShardId shard, NodeId node) {
-        admin.memberChanges().remove(shard, node, MemberChanges.Purpose.GIVE_UP);
+        admin.memberChanges().removeLost(shard, node);
     }
 
     /** Gives the nodes that a builder starts from now on another build of one of their applications. */

@@ -560,9 +560,8 @@ public final class QuorateNode implements AutoCloseable {
         host.shards()
                 .onHandedOver(replica -> losses.withdraw(LossOps.idOfReplica(
                         replica.descriptor(), identity().peer(), replica.group().joinedVersion())));
-        lineage.ifPresent(LineageKeeper::start);
-        takeover.ifPresent(
-                work -> work.start(host.shards(), losses, shard -> lineage.ifPresent(it -> it.promotedItself(shard))));
+        lineage.ifPresent(keeper -> keeper.start(losses::record));
+        takeover.ifPresent(work -> work.start(host.shards(), losses, lineage.orElseThrow()));
         modules.start(host.shards());
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -79,5 +80,21 @@ class LineageStoreTest {
         assertThat(store.get(key)).isEqualTo(family());
         Files.createDirectory(directory.resolve("absent"));
         assertThat(store.flush()).isTrue();
+    }
+
+    @Test
+    void declarationsKeepTheirStoredFormAndMayBeAbsent() {
+        String side = "{\"cluster\":\"00000000-0000-0000-0000-000000000001\",\"shard\":\"s\"}";
+        String released = "{\"sites\":[],\"presences\":[],\"links\":[],\"promotions\":[],\"copies\":[]";
+        String declared = released + ",\"declarations\":[{\"side\":" + side
+                + ",\"item\":\"LOSSES\",\"subject\":\"\",\"stamp\":7,\"value\":2,\"example\":\"damage\"}]}";
+
+        assertThat(LineageStore.print(Family.EMPTY)).isEqualTo(released + "}");
+        assertThat(LineageStore.parse(released + "}", Family.class)).isEqualTo(Family.EMPTY);
+        assertThat(LineageStore.print(LineageStore.parse(declared, Family.class)))
+                .isEqualTo(declared);
+        assertThat(Stream.of(Declaration.Item.values()).map(Enum::name))
+                .contains(
+                        "VOTERS", "FILES", "LOSSES", "RECOVERED_STANDBY", "RESTORED", "SPLIT", "REPORTED", "GIVEN_UP");
     }
 }

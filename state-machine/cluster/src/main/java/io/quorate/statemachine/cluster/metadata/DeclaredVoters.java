@@ -8,6 +8,7 @@ import io.quorate.topology.Role;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * How many voters a Raft or Paxos shard should have while a repair or a replacement has taken one out. It is stored before that step, and
@@ -42,6 +43,18 @@ public record DeclaredVoters(int count, List<Vacancy> vacancies) {
         all.removeIf(earlier -> earlier.left().equals(vacancy.left()));
         all.add(vacancy);
         return new DeclaredVoters(Math.max(count, voters), all);
+    }
+
+    /** Returns the declaration for a shard with these members that continues without some of them. */
+    public DeclaredVoters without(Collection<Peer> members, Predicate<Peer> gone) {
+        DeclaredVoters declared = this;
+        for (Peer member : members) {
+            if (member.role().votes() && gone.test(member)) {
+                NodeId node = member.id().node();
+                declared = declared.vacating(among(members), new Vacancy(node, node, member.role()));
+            }
+        }
+        return declared;
     }
 
     /** Returns the declaration after an operator's removal, which gives up one place at most, however often it is repeated. */

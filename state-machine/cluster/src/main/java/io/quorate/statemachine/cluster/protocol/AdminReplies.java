@@ -79,6 +79,7 @@ public final class AdminReplies {
      *
      * @param lsn its own first entry after a promotion, and its last entry after a demotion
      * @param primary how far the former primary was when it was last heard, {@code heardMillis} ago
+     * @param notCarriedOver what a promoted standby lacks of its former primary, such as voters, standbys and striped files
      */
     public record Switchover(
             @IfSet boolean guarded,
@@ -91,7 +92,37 @@ public final class AdminReplies {
             long lsn,
             Optional<Boolean> diverged,
             Optional<Long> primary,
-            Optional<Long> heardMillis) {}
+            Optional<Long> heardMillis,
+            @IfSet List<String> notCarriedOver) {
+        /** Creates a result without notes. */
+        @SuppressWarnings("checkstyle:ParameterNumber")
+        public Switchover(
+                boolean guarded,
+                Optional<Boolean> fenced,
+                boolean standby,
+                boolean copying,
+                long life,
+                Bytes history,
+                Optional<Long> fork,
+                long lsn,
+                Optional<Boolean> diverged,
+                Optional<Long> primary,
+                Optional<Long> heardMillis) {
+            this(
+                    guarded,
+                    fenced,
+                    standby,
+                    copying,
+                    life,
+                    history,
+                    fork,
+                    lsn,
+                    diverged,
+                    primary,
+                    heardMillis,
+                    List.of());
+        }
+    }
 
     /** A move of leadership that was planned, was made, or failed. */
     public record LeaderMove(ShardId shard, NodeId from, NodeId to, boolean moved, Optional<String> error) {}

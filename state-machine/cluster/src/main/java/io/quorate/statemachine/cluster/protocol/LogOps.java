@@ -59,6 +59,9 @@ public final class LogOps {
             change("shard.promote", Promote.class, Switchover.class);
     public static final AdminOperation<Demote, Switchover> DEMOTE =
             change("shard.demote", Demote.class, Switchover.class);
+    /** Keeps a former primary from being promoted while a rejoin removes it. */
+    public static final AdminOperation<Of, Empty> BAN = change("shard.banPromotion", Of.class, Empty.class);
+
     public static final AdminOperation<Of, Fork> FORK = read("shard.fork", Of.class, Fork.class, Access.OPERATOR);
     public static final AdminOperation<UpTo, Held> HELD = read("shard.held", UpTo.class, Held.class, Access.OPERATOR);
     public static final AdminOperation<Of, Snapshot> BEGIN_SNAPSHOT =

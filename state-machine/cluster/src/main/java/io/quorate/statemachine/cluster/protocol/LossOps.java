@@ -107,6 +107,21 @@ public final class LossOps {
                 nowMillis);
     }
 
+    /**
+     * Describes what a promoted standby lacks of its predecessor.
+     *
+     * @param event tells this loss from the shard's others
+     */
+    public static PossibleLoss ofPredecessor(ShardDescriptor shard, String event, String message, long nowMillis) {
+        return new PossibleLoss(
+                id(shard, "predecessor " + shard.chunkGroupId() + " " + event),
+                shard.shard(),
+                Optional.empty(),
+                Optional.empty(),
+                message,
+                nowMillis);
+    }
+
     /** Describes a striped file with a stripe that its intact chunks do not determine. */
     public static PossibleLoss ofFile(ShardDescriptor shard, StripedObject file, long stripe, long nowMillis) {
         return new PossibleLoss(

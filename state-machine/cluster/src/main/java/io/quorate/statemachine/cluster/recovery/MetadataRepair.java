@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.recovery;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -99,7 +100,8 @@ public record MetadataRepair(MetadataShard metadata) {
                         ShardRecord.State.ACTIVE,
                         shard.peers().stream().map(peer -> peer.id().node()).collect(Collectors.toSet()),
                         same.filter(ShardRecord::split).isPresent(),
-                        Optional.empty());
+                        Optional.empty(),
+                        found.declared().orElse(DeclaredVoters.NONE));
         put(key, before, record.write());
     }
 

@@ -4,6 +4,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.SkipRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
@@ -135,7 +136,15 @@ public final class RecoveryProtocol {
     public record Adoption(List<Peer> nodes, List<SkipRecord> skips, List<Served> shards, Optional<PeerId> peer)
             implements Addressed {}
 
-    public record Served(@JsonUnwrapped ShardDescriptor descriptor, Optional<ReplicaRoster> roster) {}
+    /** @param declared the places that a rebuilt shard keeps for its lost voters */
+    public record Served(
+            @JsonUnwrapped ShardDescriptor descriptor,
+            Optional<ReplicaRoster> roster,
+            Optional<DeclaredVoters> declared) {
+        public Served(ShardDescriptor descriptor, Optional<ReplicaRoster> roster) {
+            this(descriptor, roster, Optional.empty());
+        }
+    }
 
     private RecoveryProtocol() {}
 }

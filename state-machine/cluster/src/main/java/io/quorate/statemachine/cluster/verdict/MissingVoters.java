@@ -46,7 +46,7 @@ final class MissingVoters {
                 "",
                 name,
                 name + " has " + (shard.declaredVoters() - missing) + " of its " + shard.declaredVoters()
-                        + " voters, because a repair, replacement or rejoin has not finished" + shrink,
+                        + " voters, because a place is still to be filled" + shrink,
                 List.of(WAIT, run("repair"), run("peers", "add", name, "{address}"))));
     }
 }

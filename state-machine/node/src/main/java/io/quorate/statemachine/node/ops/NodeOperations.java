@@ -228,7 +228,10 @@ public final class NodeOperations implements AdminHandler {
                 LogOps.CHANGE_SLOT,
                 (shard, request, timeout) -> SlotOperations.change(shard, request, timeout, node.lineage(), shippers));
         onShard(LogOps.OBJECTS, ObjectOperations::list);
-        onShard(LogOps.CHANGE_OBJECT, ObjectOperations::change);
+        onShard(
+                LogOps.CHANGE_OBJECT,
+                (shard, request, timeout) -> ObjectOperations.change(shard, request, timeout, node.lineage()));
+        onShard(LogOps.BAN, (shard, request, timeout) -> StandbyOperations.banPromotion(shard, timeout));
         onShard(
                 LogOps.PROMOTE,
                 (shard, request, timeout) -> StandbyOperations.promote(shard, request, timeout, node.lineage()));

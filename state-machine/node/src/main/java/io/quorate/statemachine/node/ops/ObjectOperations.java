@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -14,9 +15,11 @@ import io.quorate.wal.stripe.StripeCommand.Begin;
 import io.quorate.wal.stripe.StripeCommand.Delete;
 import io.quorate.wal.stripe.StripedObject;
 import io.quorate.wal.stripe.StripedObjects.Listing;
+import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** What a node tells and does about the striped objects of a shard, on its leader. Blocking. */
@@ -52,7 +55,8 @@ final class ObjectOperations {
         return new LogOps.Pieces(pieces);
     }
 
-    static Logged change(HostedShard shard, LogOps.ObjectChange request, Duration timeout) {
+    static Logged change(
+            HostedShard shard, LogOps.ObjectChange request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         checkGroup(shard, request.group());
         StripeCommand command = DescriptorJson.parse(() -> StripeCommand.decode(request.command()));
@@ -62,8 +66,12 @@ final class ObjectOperations {
                     "'" + command.name() + "' is the shard's own log, or would be taken for it: names that begin with '"
                             + ColdSegment.PREFIX + "' are not for others");
         }
+        boolean hadFiles = UserFiles.hasAny(shard.objects());
         long lsn = VersionOperations.committed(
                 shard.changeObject(command, timeout).join(), "object " + command.name() + " was changed");
+        if (!hadFiles && UserFiles.hasAny(shard.objects())) {
+            lineage.ifPresent(keeper -> keeper.gotFiles(shard));
+        }
         return new Logged(new Lsn(lsn));
     }
 

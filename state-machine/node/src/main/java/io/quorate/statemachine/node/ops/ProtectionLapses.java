@@ -4,6 +4,7 @@ import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
 import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
 import static io.quorate.statemachine.cluster.status.NextAction.run;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
@@ -14,8 +15,6 @@ import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.cluster.verdict.LateDemotion;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
-import io.quorate.statemachine.lineage.LineageKeeper;
-import io.quorate.statemachine.lineage.Side;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -41,8 +40,16 @@ public final class ProtectionLapses {
     public static final AdminOperation<EndedArchive, Noted> NOTE =
             AdminOperation.change("archive.ended", EndedArchive.class, Noted.class);
 
-    /** @param place where the shard was archived; empty to withdraw the note */
-    public record EndedArchive(String shard, String place) {
+    /**
+     * @param place where the shard was archived; empty to withdraw the note
+     * @param restored whether the archive ended because the shard was restored from a backup
+     */
+    public record EndedArchive(
+            String shard, String place, @IfSet boolean restored) {
+        public EndedArchive(String shard, String place) {
+            this(shard, place, false);
+        }
+
         public EndedArchive {
             shard = new ShardId(shard).value();
             Objects.requireNonNull(place, "place");
@@ -50,6 +57,11 @@ public final class ProtectionLapses {
 
         /** Says what has happened, and what to do. */
         public String describe() {
+            if (restored) {
+                return "it was archived at " + place
+                        + " before its restore, and is not now: run 'quorate archive start' with"
+                        + " a new location, or 'quorate archive stop " + shard + "'";
+            }
             return "its archive at " + place
                     + " ends, because it stopped being the primary: run 'quorate archive start' where the primary is"
                     + " and, if that is another cluster, 'quorate archive stop " + shard + "' here";
@@ -94,7 +106,7 @@ public final class ProtectionLapses {
         operations.status().report(() -> node.host().map(ShardHost::all).orElse(List.of()).stream()
                 .filter(shard -> shard.ordering() == Ordering.TOTAL)
                 .flatMap(shard ->
-                        SuccessionLimits.findings(
+                        StandbyLapses.ofTimelines(
                                         shard.descriptor().shard(),
                                         shard.shipping().standing())
                                 .stream()
@@ -171,7 +183,8 @@ public final class ProtectionLapses {
         List<Lapse> lapses = new ArrayList<>();
         if (standing.fork().isPresent()) {
             if (!standing.succeeded()) {
-                lapses.add(replaced(shard));
+                lapses.add(StandbyLapses.ofFormerPrimary(
+                        id, standing.guard(), node.lineage().flatMap(lineage -> lineage.successorOf(shard))));
             }
             return lapses;
         }
@@ -201,7 +214,10 @@ public final class ProtectionLapses {
                 .forEach(slot -> problemOf(shard, slot).ifPresent(why -> {
                     String kind = ArchiveTarget.isOne(slot.target()) ? "archive" : "standby";
                     lapses.add(new Lapse(
-                            id, kind, kind + " '" + slot.name() + "' receives nothing: " + why, stepsFor(id, slot)));
+                            id,
+                            kind,
+                            kind + " '" + slot.name() + "' receives nothing: " + why,
+                            StandbyLapses.stepsFor(id, standing.standby(), slot.name(), slot.condition())));
                 }));
         return lapses;
     }
@@ -211,12 +227,7 @@ public final class ProtectionLapses {
         ShardId id = standby.descriptor().shard();
         Optional<Duration> silence = standby.shipping().silence();
         if (standby.shipping().primary().isPresent()) {
-            return ReceiverHealth.problemOfStandby(silence)
-                    .map(why -> new Lapse(
-                            id,
-                            "standby",
-                            why,
-                            List.of(WAIT, NextAction.INSPECT, NextAction.giveUp("standby", "promote", id.value()))));
+            return ReceiverHealth.problemOfStandby(silence).map(why -> StandbyLapses.ofSilence(id, why));
         }
         return node.lineage()
                 .filter(lineage -> silence.isEmpty() && lineage.isAttached(standby))
@@ -257,61 +268,6 @@ public final class ProtectionLapses {
                         WAIT,
                         NextAction.INSPECT,
                         whole ? giveUp("standby", "promote", id.value()) : giveUp("shards", "remove", id.value())));
-    }
-
-    private Lapse replaced(HostedShard shard) {
-        ShardId id = shard.descriptor().shard();
-        NextAction promote = NextAction.giveUp("standby", "promote", id.value());
-        Optional<LineageKeeper.Successor> known = node.lineage().flatMap(lineage -> lineage.successorOf(shard));
-        if (known.filter(LineageKeeper.Successor::split).isPresent()) {
-            return replacedByHalves(id, known.get().side());
-        }
-        return known.filter(LineageKeeper.Successor::removed)
-                .map(successor -> new Lapse(
-                        id,
-                        "standby",
-                        successor.side()
-                                + " took its place, and was removed since; unless that was split or will be restored,"
-                                + " run 'quorate standby promote' to continue here without its writes",
-                        List.of(promote)))
-                .orElseGet(() -> new Lapse(
-                        id,
-                        "standby",
-                        "a standby took its place, and it does not follow that yet (run 'quorate standby rejoin'); if that"
-                                + " successor is lost, run 'quorate standby promote' to continue here without its writes",
-                        rejoin(id.value(), promote)));
-    }
-
-    /** Nothing fences the halves of a split, so a promotion here would leave two writable sides. Nor can this shard follow them. */
-    private static Lapse replacedByHalves(ShardId id, Side successor) {
-        return new Lapse(
-                id,
-                "standby",
-                successor
-                        + " took its place, and was split since, so its halves take the writes; run 'quorate standby rejoin --set-aside',"
-                        + " which keeps a copy of this shard, and then remove it",
-                List.of(
-                        run("standby", "rejoin", id.value(), "--save", "{file}", "--set-aside"),
-                        giveUp("standby", "rejoin", id.value(), "--save", "{file}", "--set-aside", "--drop-files")));
-    }
-
-    /** A former primary that has nothing to save is refused a rejoin, and only needs to be attached. */
-    private static List<NextAction> rejoin(String shard, NextAction lastResort) {
-        return List.of(
-                WAIT,
-                run("standby", "rejoin", shard, "--save", "{file}"),
-                run("standby", "attach", shard, "{standby}", "--server", "{primary}"),
-                WAIT,
-                giveUp("standby", "rejoin", shard, "--save", "{file}", "--drop-files"),
-                lastResort);
-    }
-
-    private static List<NextAction> stepsFor(ShardId shard, Slot slot) {
-        return switch (slot.condition()) {
-            case PAUSED -> List.of(run("slots", "resume", shard.value(), slot.name()));
-            case INVALIDATED -> List.of(NextAction.INSPECT, run("slots", "drop", shard.value(), slot.name()));
-            case ACTIVE -> List.of(WAIT, NextAction.INSPECT, giveUp("slots", "drop", shard.value(), slot.name()));
-        };
     }
 
     private static Optional<String> problemOf(HostedShard shard, Slot slot) {

@@ -91,6 +91,14 @@ public final class SlotOperations {
         } catch (PlaceRefusedException e) {
             throw new AdminException("REFUSED", e.getMessage(), e);
         }
+        boolean givenUp = command.operation() == Operation.DROP
+                && lineage.filter(keeper -> keeper.giveUp(shard, command.slot()))
+                        .isPresent();
+        if (givenUp
+                && shard.slots().stream()
+                        .noneMatch(status -> status.slot().name().equals(command.slot()))) {
+            return new Logged(shard.status().applied());
+        }
         AppendOutcome outcome = shard.changeSlot(command, timeout).join();
         long lsn = outcome instanceof AppendOutcome.Committed logged && existsAsAsked(shard, command)
                 ? logged.lsn().value()

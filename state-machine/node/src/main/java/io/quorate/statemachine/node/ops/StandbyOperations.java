@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node.ops;
 
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
@@ -11,13 +12,16 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.TimelineReserve;
 import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 
 /** Making a primary of a standby, and the reverse; on the shard's leader. Blocking. */
 final class StandbyOperations {
@@ -30,6 +34,12 @@ final class StandbyOperations {
             lineage.flatMap(keeper -> keeper.holdRestored(shard)).ifPresent(why -> {
                 throw new AdminException(LineageOperations.RESTORE_FENCED, why);
             });
+        } else {
+            lineage.ifPresent(keeper -> keeper.record(shard));
+            lineage.flatMap(keeper -> keeper.objectionToPromotion(shard)).ifPresent(why -> {
+                throw new AdminException(
+                        AdminError.REFUSED, "shard " + shard.descriptor().shard() + " cannot be promoted: " + why);
+            });
         }
         Optional<PrimaryNews> primary = shard.shipping().primary();
         boolean diverged = shard.shipping().standing().diverged();
@@ -40,10 +50,34 @@ final class StandbyOperations {
                         : shard.shipping().promote(request.besides(), timeout))
                 .join();
         long lsn = VersionOperations.committed(outcome, "the standby was promoted");
-        if (!request.besides()) {
-            lineage.ifPresent(keeper -> keeper.promoted(shard));
+        List<String> notCarriedOver = lineage.filter(keeper -> !request.besides())
+                .map(keeper -> keeper.promoted(shard))
+                .orElse(List.of());
+        return report(shard, lsn, Optional.of(diverged), primary, notCarriedOver);
+    }
+
+    /**
+     * The ban is a record in the shard's own log, so each promotion is either before it or refused. A former primary with an arbiter needs
+     * none, because it gets no lease. A shard below feature level 8 can have none.
+     */
+    static AdminOperation.Empty banPromotion(HostedShard shard, Duration timeout) {
+        VersionOperations.checkLeads(shard);
+        try {
+            shard.shipping().fencing().catchUp(timeout).join();
+        } catch (CompletionException e) {
+            throw new AdminException(AdminError.NOT_LEADER, e.getCause().getMessage(), e);
         }
-        return report(shard, lsn, Optional.of(diverged), primary);
+        Standing standing = shard.shipping().standing();
+        if (standing.fork().isEmpty()) {
+            throw new AdminException(
+                    AdminError.REFUSED,
+                    "shard " + shard.descriptor().shard() + " was promoted or attached meanwhile; nothing was changed");
+        }
+        if (standing.guard().isAbsent() && shard.status().versions().featureLevel() >= VersionSupport.FAILOVER) {
+            VersionOperations.committed(
+                    shard.shipping().fencing().change(ShardGuard.BAN, timeout).join(), "its promotion was banned");
+        }
+        return AdminOperation.EMPTY;
     }
 
     /**
@@ -65,7 +99,7 @@ final class StandbyOperations {
                         : shard.shipping().demote(successor, timeout))
                 .join();
         long lsn = VersionOperations.committed(outcome, "the shard became a standby");
-        return report(shard, lsn, Optional.empty(), Optional.empty());
+        return report(shard, lsn, Optional.empty(), Optional.empty(), List.of());
     }
 
     static void checkIsNotMetadata(HostedShard shard) {
@@ -97,7 +131,11 @@ final class StandbyOperations {
     }
 
     private static Switchover report(
-            HostedShard shard, long lsn, Optional<Boolean> diverged, Optional<PrimaryNews> primary) {
+            HostedShard shard,
+            long lsn,
+            Optional<Boolean> diverged,
+            Optional<PrimaryNews> primary,
+            List<String> notCarriedOver) {
         Standing standing = shard.shipping().standing();
         boolean guarded = standing.guard().restriction() != ShardGuard.Restriction.NONE;
         boolean fenced =
@@ -113,6 +151,7 @@ final class StandbyOperations {
                 lsn,
                 diverged,
                 primary.map(news -> news.lsn().value()),
-                primary.map(news -> news.age().toMillis()));
+                primary.map(news -> news.age().toMillis()),
+                notCarriedOver);
     }
 }

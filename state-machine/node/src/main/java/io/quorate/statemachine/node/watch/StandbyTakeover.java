@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
 import io.quorate.statemachine.service.AdminException;
@@ -15,7 +16,9 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collection;
+import java.util.Deque;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -36,17 +39,33 @@ public final class StandbyTakeover implements AutoCloseable {
     private static final long LOOK_MILLIS = 300;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long AGAIN_SECONDS = 10;
+    private static final int MAX_PAUSES = 64;
+    /** A command that detaches a standby waits this long for it. After a longer pause, the standby may have missed that. */
+    private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(3).toNanos();
+    /** The primary calls more often than this, and what it sent before a pause is read within this time after it. */
+    private static final long MARGIN_NANOS = Duration.ofSeconds(2).toNanos();
 
     private final Duration after;
     private final LongSupplier nanoTime;
     private volatile boolean closed;
     private volatile Consumer<HostedShard> promoted = shard -> {};
+    private volatile Consumer<HostedShard> askPrimary = shard -> {};
     /** Groups that are being promoted, or were in vain a moment ago. */
     private final Set<UUID> tried = ConcurrentHashMap.newKeySet();
 
     private long lookedNanos;
+    /** The end of the last look, which may have waited for other nodes. */
+    private long idleSinceNanos;
     /** Since when there was no long break between two looks. */
     private long awakeNanos;
+    /** The pauses of this node in which a primary may have stopped on purpose. */
+    private final Deque<Pause> pauses = new ArrayDeque<>();
+
+    private record Pause(long beginNanos, long endNanos) {
+        boolean surrounds(long nanos) {
+            return nanos - beginNanos > -MARGIN_NANOS && endNanos - nanos > -MARGIN_NANOS;
+        }
+    }
 
     /** @param after how long a primary may be silent */
     public StandbyTakeover(Duration after, LongSupplier nanoTime) {
@@ -54,12 +73,14 @@ public final class StandbyTakeover implements AutoCloseable {
         this.nanoTime = nanoTime;
         this.lookedNanos = nanoTime.getAsLong();
         this.awakeNanos = lookedNanos;
+        this.idleSinceNanos = lookedNanos;
     }
 
-    /** Checks the host's shards until either is closed. The listener hears of each promotion on a worker. */
-    public void start(ShardHost host, LossRecorder losses, Consumer<HostedShard> listener) {
+    /** Checks the host's shards until either is closed. */
+    public void start(ShardHost host, LossRecorder losses, LineageKeeper lineage) {
         NodeExecutors threads = host.executors();
-        promoted = shard -> threads.workers().execute(() -> listener.accept(shard));
+        promoted = shard -> threads.workers().execute(() -> lineage.promotedItself(shard));
+        askPrimary = lineage::askBeforeTakeover;
         String name = "the look after silent primaries";
         PeriodicWork.handOff(
                 threads.scheduler(),
@@ -79,6 +100,7 @@ public final class StandbyTakeover implements AutoCloseable {
             if (isDue(shard.shipping().standing(), silence)
                     && tried.add(shard.descriptor().groupId())) {
                 promote(shard, silence.orElseThrow(), losses);
+                idleSinceNanos = nanoTime.getAsLong();
             }
         }
     }
@@ -89,7 +111,14 @@ public final class StandbyTakeover implements AutoCloseable {
         if (now - lookedNanos > after.toNanos() / 4) {
             awakeNanos = now;
         }
+        if (now - idleSinceNanos > MAX_PAUSE_NANOS) {
+            pauses.addLast(new Pause(idleSinceNanos, now));
+            if (pauses.size() > MAX_PAUSES) {
+                pauses.removeFirst();
+            }
+        }
         lookedNanos = now;
+        idleSinceNanos = now;
     }
 
     /** @param silence as {@link io.quorate.statemachine.host.ShardShipping#silence} */
@@ -100,7 +129,14 @@ public final class StandbyTakeover implements AutoCloseable {
                 && !standing.guard().forbidsPromotion() // its arbiter decides
                 && !standing.diverged() // which of two logs is the right one only a person knows
                 && lookedNanos - awakeNanos >= after.toNanos()
-                && silence.filter(lasted -> lasted.compareTo(after) >= 0).isPresent();
+                && silence.filter(lasted -> lasted.compareTo(after) >= 0 && !beganInPause(lasted))
+                        .isPresent();
+    }
+
+    /** A primary that fell silent while this node did not run may have detached its standby, or may have been removed. */
+    private boolean beganInPause(Duration silence) {
+        long beginNanos = nanoTime.getAsLong() - silence.toNanos();
+        return pauses.stream().anyMatch(pause -> pause.surrounds(beginNanos));
     }
 
     private void promote(HostedShard shard, Duration silence, LossRecorder losses) {
@@ -119,7 +155,8 @@ public final class StandbyTakeover implements AutoCloseable {
             again.run();
             return;
         }
-        // Recording can take seconds, in which the primary may have returned.
+        askPrimary.accept(shard);
+        // Both can take seconds, in which the primary may have returned.
         if (!isDue(shard.shipping().standing(), shard.shipping().silence())) {
             if (shard.shipping().standing().standby()) {
                 losses.withdraw(loss.id());

@@ -66,10 +66,22 @@ class StandbyTakeoverTest {
         listen(60);
         seconds += 100; // suspended: what the primary sent meanwhile was not read yet
         takeover.beginLook();
-        assertThat(isDue(STANDBY, 100)).isFalse();
+        assertThat(isDue(STANDBY, 110)).isFalse();
         listen(59);
-        assertThat(isDue(STANDBY, 159)).isFalse();
+        assertThat(isDue(STANDBY, 169)).isFalse();
         listen(1);
-        assertThat(isDue(STANDBY, 160)).isTrue();
+        assertThat(isDue(STANDBY, 170)).isTrue();
+    }
+
+    @Test
+    void aPrimaryThatFellSilentWhileTheNodeStoodStillMayHaveDetachedItsStandby() {
+        listen(60);
+        seconds += 10;
+        listen(100);
+        assertThat(isDue(STANDBY, 111)).as("last heard just before the pause").isFalse();
+        assertThat(isDue(STANDBY, 98))
+                .as("its last requests were read after the pause")
+                .isFalse();
+        assertThat(isDue(STANDBY, 90)).as("heard again since").isTrue();
     }
 }
