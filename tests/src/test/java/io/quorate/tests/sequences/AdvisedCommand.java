@@ -163,7 +163,7 @@ final class AdvisedCommand {
     }
 
     private void retire(Machine replaced) {
-        Destruction.accept(world, replaced);
+
         if (replaced.isUp() && !replaced.isBlank() && !site.isOwn(replaced)) {
             world.stop(replaced);
         }
@@ -180,6 +180,7 @@ final class AdvisedCommand {
         } else if (is("standby attach")) {
             changed.attached = true;
             changed.needsRejoin = false;
+            StandbyActions.useUsualSlot(world, changed, words);
         } else if (is("standby arbiter set")) {
             changed.hasArbiter = true;
         } else if (is("standby arbiter remove") && changed.hasArbiter) {

@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The operator's commands within the main site. */
@@ -228,9 +229,10 @@ final class ClusterActions {
     /** Failover may be adding the same node, so a success proves a further voter only while it is off. */
     static boolean addPeer(World world, String shard, Machine machine) {
         world.start(machine);
+        boolean fillsPlace = world.main.missingVoters(shard).isPresent();
         boolean added = world.run(world.main, "peers add %s %s", shard, machine.address())
                 .ok();
-        if (added && !world.main.failsOver) {
+        if (added && !fillsPlace && !world.main.failsOver) {
             world.main.declareVoters(shard, 1);
         }
         return added;
@@ -251,7 +253,6 @@ final class ClusterActions {
         if (world.run(world.main, "peers remove %s %s", step.argument(0), leaver)
                 .mayHaveChanged()) {
             world.main.declareVoters(step.argument(0), -1);
-            Destruction.accept(world, leaver);
         }
     }
 
@@ -269,10 +270,7 @@ final class ClusterActions {
 
     private static void replace(World world, Machine old, Machine successor) {
         world.start(successor);
-        if (world.run(world.siteOf(old), "nodes replace %s %s", old, successor.address())
-                .mayHaveChanged()) {
-            Destruction.accept(world, old);
-        }
+        world.run(world.siteOf(old), "nodes replace %s %s", old, successor.address());
     }
 
     private static Stream<String> shardsOn(World world, Machine machine) {
@@ -366,12 +364,27 @@ final class ClusterActions {
         if (replies.stream().anyMatch(Reply::mayHaveChanged)) {
             world.ledger.announce(write ->
                     before.contains(write) && affected.contains(write.shard()) && !surviving.contains(write.key()));
-            lost.forEach(machine -> Destruction.accept(world, machine));
+            lost.forEach(machine -> Destruction.accept(world, machine, shardsWithLosses(replies)));
             world.shards().forEach(shard -> shard.arbiterConfirmed = false);
             world.shards()
                     .filter(shard -> affected.contains(shard.name))
                     .forEach(shard -> shard.unread = Optional.empty());
-            site.declaredVoters.clear();
+            site.forgetUnkeptVoters(replies.get(0));
         }
+    }
+
+    /** Returns the shards of which a recovery has said that they may lose writes. A killed run has printed its plan as text. */
+    private static Predicate<String> shardsWithLosses(List<Reply> replies) {
+        Set<String> named = new HashSet<>();
+        for (Reply reply : replies) {
+            for (JsonNode shard : reply.json().path("shards")) {
+                if (shard.path("treatment").asText().equals("REBUILD")
+                        || !shard.path("warnings").isEmpty()) {
+                    named.add(shard.path("shard").asText());
+                }
+            }
+        }
+        return shard -> named.contains(shard)
+                || replies.stream().anyMatch(reply -> reply.text().contains("shard " + shard + " "));
     }
 }

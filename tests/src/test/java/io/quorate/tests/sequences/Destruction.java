@@ -1,6 +1,7 @@
 package io.quorate.tests.sequences;
 
 import java.util.Set;
+import java.util.function.Predicate;
 
 /** Works out from the disks which writes a fault has destroyed: those that were in the node's files, and are in no node's files now. */
 final class Destruction {
@@ -39,10 +40,10 @@ final class Destruction {
                 }));
     }
 
-    /** The operator has removed or refilled a node without its disk, and so accepts the loss of what only that disk had. */
-    static void accept(World world, Machine machine) {
+    /** A command has said of some shards that they lose what only this node's disk had. */
+    static void accept(World world, Machine machine, Predicate<String> shards) {
         if (!world.siteOf(machine).works(machine)) {
-            world.ledger.announce(write -> machine.destroyed.contains(write.key()));
+            world.ledger.announce(write -> shards.test(write.shard()) && machine.destroyed.contains(write.key()));
         }
     }
 }

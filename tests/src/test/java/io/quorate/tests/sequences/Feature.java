@@ -35,7 +35,7 @@ enum Feature {
     STANDBY(
             30,
             "standby / promote? rejoin?",
-            "standby / switchover?",
+            "standby / drill-standby? switchover?",
             "standby / abort-switchover? switchover?",
             "standby / lose-primary? replace? start-all? rejoin?"),
     ARBITER(60, "standby? arbiter /", "standby? arbiter / promote? rejoin?", "standby? arbiter / switchover?"),

@@ -28,6 +28,13 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void aPromotionDoesNotLoseStripedFilesUnnoticed() {
+        check(
+                "lost-files",
+                "init 2 2; create s raft a1; standby s; drill-standby s; put-file s; snapshot s; promote s");
+    }
+
+    @Test
     void aPromotionDoesNotEndAnArchiveUnnoticed() {
         check("ended-archive", "init 1 1; create s paxos a1; standby s; archive s; promote s");
     }

@@ -47,7 +47,7 @@ final class Site {
     /** Whether failover was enabled. */
     boolean failsOver;
 
-    /** The least number of voters that the operator has asked for, by the shards' groups. */
+    /** The least number of voters that the operator has asked for, by the shards' groups without their recoveries. */
     final Map<UUID, Integer> declaredVoters = new HashMap<>();
 
     private final Map<String, Placement> placements = new TreeMap<>();
@@ -149,6 +149,19 @@ final class Site {
     void declareVoters(String shard, int change) {
         placement(shard)
                 .ifPresent(placed -> declaredVoters.computeIfPresent(placed.group(), (group, old) -> old + change));
+    }
+
+    /** A recovery keeps no places for the replicas of a gossip shard, or for metadata that begins empty. */
+    void forgetUnkeptVoters(Reply recovery) {
+        placements.values().stream()
+                .filter(Placement::isGossip)
+                .forEach(placed -> declaredVoters.remove(placed.group()));
+        for (JsonNode treated : recovery.json().path("shards")) {
+            if (treated.path("shard").asText().equals(META)
+                    && treated.path("copies").isEmpty()) {
+                placement(META).ifPresent(placed -> declaredVoters.remove(placed.group()));
+            }
+        }
     }
 
     /** Describes the lack, if the shard has fewer voters than the operator has asked for. */
@@ -273,7 +286,7 @@ final class Site {
             givenUp.remove(shard.path("shard").asText());
             boolean active = !Set.of("CREATING", "REMOVING")
                     .contains(record.path("state").asText());
-            UUID group = DescriptorJson.readDescriptor(shard).groupId();
+            UUID group = DescriptorJson.readDescriptor(shard).chunkGroupId();
             if (active) {
                 declaredVoters.putIfAbsent(group, SeenReplica.votersAmong(shard.path("peers")));
             }

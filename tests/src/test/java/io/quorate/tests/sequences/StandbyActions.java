@@ -1,6 +1,7 @@
 package io.quorate.tests.sequences;
 
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.tests.simulation.RuleViolation;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -21,6 +22,12 @@ final class StandbyActions {
                     (world, shard) -> shard.attached && isWhole(world.secondary(shard)),
                     StandbyActions::recreateStandby),
             onShard("switchover-by-hand", Feature.STANDBY, 3, StandbyActions::isShipping, StandbyActions::switchOver),
+            onShard(
+                    "drill-standby",
+                    Feature.STANDBY,
+                    4,
+                    (world, shard) -> !shard.hasArbiter && isShipping(world, shard) && isWhole(world.secondary(shard)),
+                    StandbyActions::drill),
             onShard("promote", Feature.STANDBY, 5, StandbyActions::isPromotable, StandbyActions::promote),
             onShard("lose-primary", Feature.STANDBY, 3, StandbyActions::isPromotable, StandbyActions::losePrimary),
             onShard(
@@ -135,6 +142,16 @@ final class StandbyActions {
         awaitShipped(world, shard);
     }
 
+    /** The status advises a slot of another name for a standby that was left behind, but the other actions need the usual one. */
+    static void useUsualSlot(World world, Shard shard, List<String> attachment) {
+        int name = attachment.indexOf("--name");
+        if (name >= 0) {
+            world.run(shard.primary, "standby detach %s --name %s --yes", shard, attachment.get(name + 1));
+            shard.attached = false;
+            replaceStandby(world, shard);
+        }
+    }
+
     private static boolean awaitShipped(World world, Shard shard) {
         long wanted = lsn(shard.primary, shard);
         return wanted >= 0 && Waiting.until(Waiting.BRIEFLY, () -> lsn(world.secondary(shard), shard) >= wanted);
@@ -188,7 +205,7 @@ final class StandbyActions {
                 .lines()
                 .anyMatch(line ->
                         line.startsWith("standby") && line.contains(" 0 entries behind") && !line.contains("PROBLEM")));
-        if (level && takeOver(world, shard, true)) {
+        if (level && takeOver(world, shard, true).isPresent()) {
             attach(world, shard);
         } else {
             world.run(shard.primary, "standby promote %s --yes", shard);
@@ -200,26 +217,65 @@ final class StandbyActions {
         promote(world, shard);
     }
 
+    /** A write counts as announced only if the output says that the unshipped ones are lost, and a file only if it names files. */
     static void promote(World world, Shard shard) {
         Set<String> shipped = keys(world.secondary(shard), shard.name);
         Site old = shard.primary;
-        if (takeOver(world, shard, shard.arbiterConfirmed)) {
-            world.ledger.announce(
-                    write -> write.shard().equals(shard.name) && write.site() == old && !shipped.contains(write.key()));
+        takeOver(world, shard, shard.arbiterConfirmed).ifPresent(reply -> {
+            world.ledger.announce(write -> write.shard().equals(shard.name)
+                    && write.site() == old
+                    && (world.fileNames.contains(write.key())
+                            ? reply.text().contains("striped files") || !precedesLag(world, shipped, write)
+                            : reply.text().contains("is lost") && !shipped.contains(write.key())));
             shard.needsRejoin = true;
-        }
+        });
     }
 
-    private static boolean takeOver(World world, Shard shard, boolean fencesAtOnce) {
+    /** A file that was written after the last key which arrived may be part of the lag. */
+    private static boolean precedesLag(World world, Set<String> shipped, WriteLedger.Write file) {
+        return world.ledger.owed().stream()
+                .anyMatch(later -> later.step() > file.step() && shipped.contains(later.key()));
+    }
+
+    /** Promotes a detached standby, and attaches that copy again by mistake. The primary must keep taking writes. */
+    private static void drill(World world, Shard shard) {
+        Site other = world.secondary(shard);
+        Reply detached = world.run(shard.primary, "standby detach %s --yes", shard);
+        if (!detached.ok()) {
+            return;
+        }
+        if (!detached.text().contains("has not confirmed")
+                && world.run(other, "standby promote %s --yes", shard).ok()
+                && world.run(shard.primary, "standby attach %s %s", shard, other.addresses())
+                        .ok()) {
+            Waiting.until(Waiting.BRIEFLY, () -> world.run(shard.primary, "standby list %s", shard)
+                    .text()
+                    .contains("PROBLEM"));
+            shard.primary.refresh();
+            RuleViolation.check(
+                    !shard.primary.isStandby(shard.name),
+                    Rule.ONE_WRITABLE_SIDE,
+                    () -> "the copy of a drill has fenced the primary of " + shard);
+            world.run(shard.primary, "standby detach %s --yes", shard);
+        }
+        shard.attached = false;
+        removeSecondary(world, shard);
+        createStandby(world, shard);
+    }
+
+    private static Optional<Reply> takeOver(World world, Shard shard, boolean fencesAtOnce) {
         Site successor = world.secondary(shard);
         world.ledger.unfence(shard.name);
-        Reply reply = world.run(successor, "standby promote %s --yes", shard);
+        Reply[] last = {world.run(successor, "standby promote %s --yes", shard)};
         // A promotion that has begun continues by itself, so the operator must not go back.
-        if (!reply.ok()
-                && !(reply.mayHaveChanged()
-                        && Waiting.until(Waiting.LIMIT, () -> world.run(successor, "standby promote %s --yes", shard)
-                                .ok()))) {
-            return false;
+        if (!last[0].ok() && last[0].mayHaveChanged()) {
+            Waiting.until(Waiting.LIMIT, () -> {
+                last[0] = world.run(successor, "standby promote %s --yes", shard);
+                return last[0].ok();
+            });
+        }
+        if (!last[0].ok()) {
+            return Optional.empty();
         }
         if (fencesAtOnce) {
             world.ledger.fence(shard.name, shard.primary);
@@ -229,7 +285,7 @@ final class StandbyActions {
         shard.attached = false;
         shard.hasArbiter = false;
         shard.arbiterConfirmed = false;
-        return true;
+        return Optional.of(last[0]);
     }
 
     /** A former primary that has nothing to save is refused, and only needs to be attached. */
