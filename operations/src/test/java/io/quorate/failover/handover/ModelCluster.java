@@ -38,7 +38,7 @@ final class ModelCluster {
 
     long downUntilNanos;
 
-    private final ClusterId id;
+    final ClusterId id;
 
     ModelCluster(int number) {
         this.id = new ClusterId(new UUID(1, number));

@@ -27,6 +27,7 @@ import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.OwnedKeys;
+import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.SlotCommand;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -58,6 +59,11 @@ final class ModelShard {
         long applied;
         Optional<String> problem = Optional.empty();
         long cutUntilNanos;
+        boolean invalidated;
+        /** Whether the sender has introduced itself since its last connection. */
+        boolean introduced;
+
+        int introducedInTimeline;
 
         Slot(SlotCommand command) {
             this.command = command;
@@ -75,7 +81,15 @@ final class ModelShard {
                             new StandbyProgress(applied, 0, 0, Optional.empty(), applied, 0, problem))
                     .filter(any -> !command.target().isEmpty());
             return new SlotInfo(
-                    command.slot(), "active", applied, 0, 0, 0, command.target(), Optional.of(false), progress);
+                    command.slot(),
+                    invalidated ? "invalidated" : "active",
+                    applied,
+                    0,
+                    0,
+                    0,
+                    command.target(),
+                    Optional.of(false),
+                    progress);
         }
     }
 
@@ -99,12 +113,48 @@ final class ModelShard {
     private OwnedKeys keys = OwnedKeys.ALL;
 
     ModelShard(ShardDescriptor descriptor, boolean hasTickets) {
+        this(
+                descriptor,
+                hasTickets,
+                descriptor.standby() ? FollowedLog.standby() : FollowedLog.primary(descriptor.groupId()));
+    }
+
+    private ModelShard(ShardDescriptor descriptor, boolean hasTickets, FollowedLog log) {
         this.hasTickets = hasTickets;
         this.id = descriptor.shard();
         this.descriptor = descriptor;
         this.peers = new ArrayList<>(descriptor.peers());
         this.group = descriptor.groupId();
-        this.log = descriptor.standby() ? FollowedLog.standby() : FollowedLog.primary(group);
+        this.log = log;
+    }
+
+    /** Returns what a recovery makes of it: the next generation, with the first entries and with invalidated slots. */
+    ModelShard recovered(int kept) {
+        log.forgetLastChecksum();
+        ModelShard next = new ModelShard(
+                new ShardDescriptor(
+                        descriptor.cluster(),
+                        id,
+                        descriptor.generation().recovered(),
+                        "kv",
+                        1,
+                        descriptor.standby(),
+                        peers),
+                hasTickets,
+                FollowedLog.load(log.drainChange().orElseThrow()));
+        entries.subList(0, kept).forEach(next::write);
+        next.log.recovered(next.group, new Lsn(kept));
+        slots.forEach(
+                (name, slot) -> next.slots.computeIfAbsent(name, any -> new Slot(slot.command)).invalidated = true);
+        return next;
+    }
+
+    FollowedLog.Standing standing() {
+        return log.standing();
+    }
+
+    Optional<Rejected> changeGuard(ShardGuard next) {
+        return log.changeGuard(new ShardGuard.Swap(standing().guard(), next));
     }
 
     boolean isWritable() {
@@ -176,7 +226,12 @@ final class ModelShard {
     }
 
     void promote(Inheritance inheritance) {
-        LogRecord promotion = inheritance.promotion(group);
+        promote(inheritance, false);
+    }
+
+    /** @param besides whether it is restored, and replaces no primary */
+    void promote(Inheritance inheritance, boolean besides) {
+        LogRecord promotion = inheritance.promotion(group, besides);
         Optional<AppendOutcome> answer = log.answerToPromotion(promotion.payload());
         if (answer.isPresent()) {
             if (answer.get() instanceof Rejected rejected) {

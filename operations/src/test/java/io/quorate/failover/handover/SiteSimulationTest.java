@@ -1,0 +1,28 @@
+package io.quorate.failover.handover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+/** Runs the real lineage, findings, gate for deletion, split and switchover of three sites over model shards. */
+class SiteSimulationTest {
+    @Test
+    void theRulesHoldForAnOperatorWhoFollowsTheStatus() {
+        long first = Long.getLong("quorate.seed", 1);
+        long seeds = Long.getLong("quorate.seeds", 300);
+        Set<String> outcomes = new TreeSet<>();
+        for (long seed = first; seed < first + seeds; seed++) {
+            SiteSimulation simulation = new SiteSimulation(seed);
+            simulation.run();
+            outcomes.addAll(simulation.outcomes);
+        }
+        if (seeds >= 300) {
+            assertThat(outcomes)
+                    .contains("drill", "split", "switch over", "restore", "recover", "lose", "promote itself")
+                    .contains("rejoin beside a promotion", "advised standby rejoin", "advised standby promote")
+                    .contains("advised standby attach", "advised standby detach", "advised losses acknowledge");
+        }
+    }
+}

@@ -1,0 +1,38 @@
+package io.quorate.tests.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tests.simulation.PatchedBuild.Patch;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Each case plants a bug in what decides between sites, and expects their simulation to report the rule that it breaks. */
+@Tag("chaos")
+class PlantedSiteBugsTest {
+    private static final PatchedTestRun SIMULATION =
+            new PatchedTestRun("operations", "io.quorate.failover.handover.SiteSimulationTest");
+
+    @TempDir
+    private Path directory;
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '#', textBlock = """
+            statemachine.lineage.Declarations # hasFiles ? 1 : 0 # 0 # NO_SILENT_LOSS
+            statemachine.lineage.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
+            statemachine.lineage.FamilyMember # withRecovery(family, nowMillis), isHeld # family, isHeld # ONE_WRITABLE_SIDE
+            statemachine.lineage.FamilyFindings # declared.unfedStandbys(receivers).stream() # Stream.<Link>empty() # HEALTHY_MEANS_HEALTHY
+            failover.rejoin.RemovalGate # former.banPromotion(); # ; # LAST_COPY_IS_KEPT
+            failover.rejoin.RemovalGate # if (answer.get().proven()) # if (true) # LAST_COPY_IS_KEPT
+            statemachine.node.ops.StandbyLapses # promotion.stream()) # Stream.<NextAction>empty()) # THERE_IS_A_WAY_ON
+            """)
+    void aBugIsCaught(String className, String before, String after, String rule) throws Exception {
+        String module = className.startsWith("failover.") ? "operations" : "state-machine/node";
+        Patch bug = Patch.ofMain(module, "io.quorate." + className, before, after);
+
+        assertThat(SIMULATION.failureOf("theRulesHoldForAnOperatorWhoFollowsTheStatus", bug, directory))
+                .contains(rule);
+    }
+}
