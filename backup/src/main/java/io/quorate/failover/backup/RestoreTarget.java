@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.topology.Consensus;
@@ -22,7 +23,8 @@ record RestoreTarget(List<NodeRecord> nodes) {
     /** Keeps the voters' nodes if the cluster has all their names, and otherwise only their number, as far as there are nodes. */
     ShardOps.Create request(SavedShard shard, Consensus engine) {
         List<NodeId> voters = voters(shard);
-        boolean sameNames = nodes.stream().map(NodeRecord::node).toList().containsAll(voters);
+        boolean sameNames = wantedVoters(shard) == voters.size()
+                && nodes.stream().map(NodeRecord::node).toList().containsAll(voters);
         boolean preloaded = shard.state().isPresent();
         // An ordered shard is loaded as a standby, and then promoted.
         boolean standby = shard.standby() || preloaded && !engine.isMultiMaster();
@@ -30,11 +32,18 @@ record RestoreTarget(List<NodeRecord> nodes) {
                 shard.name(),
                 shard.descriptor().application(),
                 standby,
-                Optional.of(Math.min(voters.size(), nodes.size())),
+                Optional.of(Math.min(wantedVoters(shard), nodes.size())),
                 sameNames ? voters : List.of(),
                 preloaded,
                 engine,
                 false);
+    }
+
+    /** Returns the number of voters with data, including those that the shard lacked when it was backed up. */
+    static int wantedVoters(SavedShard shard) {
+        int declared = shard.protection().map(BackupManifest.Protection::voters).orElse(0);
+        return voters(shard).size()
+                + Math.max(0, declared - DeclaredVoters.among(shard.descriptor().peers()));
     }
 
     static List<NodeId> voters(SavedShard shard) {

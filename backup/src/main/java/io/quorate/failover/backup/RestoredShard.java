@@ -136,7 +136,7 @@ final class RestoredShard {
             planWith(new Consensus(engine.engine(), options));
             report.warn("shard " + name + " gets no erasure coding: " + e.getMessage());
         }
-        int voters = RestoreTarget.voters(saved).size();
+        int voters = RestoreTarget.wantedVoters(saved);
         if (record.descriptor().peers().size() < voters) {
             report.warn(
                     "shard " + name + " gets " + record.descriptor().peers().size() + " of its " + voters + " voters");
@@ -297,7 +297,7 @@ final class RestoredShard {
         }
         addMembers(Role.WITNESS);
         addMembers(Role.OBSERVER);
-        protection.keepPlaces();
+
         protection.reportArchives();
         if (saved.standby()) {
             report.warn("shard " + name + " is a standby, and takes no writes; attach, promote or remove it");

@@ -4,12 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.failover.backup.BackupManifest.Protection;
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class RestoredProtectionTest {
@@ -17,21 +28,27 @@ class RestoredProtectionTest {
         return new Peer(PeerId.parse(node + ".0000000000000001"), "127.0.0.1:1", role);
     }
 
-    private static List<String> places(List<Peer> before, List<Peer> members, int wanted) {
-        return RestoredProtection.places(before, members, wanted).stream()
-                .map(place -> place.left() + " " + place.role().name())
-                .toList();
-    }
-
     @Test
-    void eachMissingVoterGetsAPlaceWithANameThatNoMemberHas() {
-        List<Peer> before = List.of(peer("n1", Role.VOTER), peer("n2", Role.VOTER), peer("n3", Role.WITNESS));
+    void aShardThatLackedAVoterIsRestoredWithAllThatItShouldHave() {
+        List<Peer> members = List.of(peer("n1", Role.VOTER), peer("n2", Role.VOTER));
+        ShardDescriptor shard =
+                new ShardDescriptor(new ClusterId(new UUID(0, 1)), new ShardId("s"), Generation.FIRST, "kv", members);
+        SavedShard saved = new SavedShard(
+                shard,
+                false,
+                Optional.empty(),
+                List.of(),
+                Optional.empty(),
+                List.of(),
+                Optional.of(new Protection(3, List.of(), List.of())));
+        List<NodeRecord> nodes = Stream.of("n1", "n2", "n3", "n4")
+                .map(name -> NodeRecord.of(peer(name, Role.VOTER).id(), "127.0.0.1:1"))
+                .toList();
 
-        assertThat(places(before, before, 3)).isEmpty();
-        assertThat(places(before, List.of(peer("n1", Role.VOTER)), 3)).containsExactly("n3 WITNESS", "n2 VOTER");
-        assertThat(places(before, List.of(peer("x", Role.VOTER), peer("y", Role.WITNESS)), 3))
-                .containsExactly("n1 VOTER");
-        assertThat(places(before, before, 4)).containsExactly("missing-1 VOTER");
+        ShardOps.Create request = new RestoreTarget(nodes).request(saved, Consensus.RAFT);
+
+        assertThat(request.replicas()).contains(3);
+        assertThat(request.nodes()).isEmpty();
     }
 
     @Test

@@ -136,25 +136,22 @@ class DeclaredProtectionTest {
         remote.start(2);
         remote.run("nodes add " + remote.address(2));
 
-        remote.run("backup restore " + backups);
+        String output = remote.printed(0, "backup restore " + backups);
 
         Path copy = directory.resolve("copy");
         assertEach(
                 item -> switch (item) {
-                    case VOTERS -> "s has 2 of its 3 voters";
+                    case VOTERS -> "s gets 2 of its 3 voters";
                     case STANDBY -> "was a standby of this log";
                     case ARCHIVE -> "before its restore, and is not now";
                     case FILE -> "content";
                     case LOSS -> LOSS;
                 },
                 remote,
-                remote.run("raid get s f --save " + copy) + Files.readString(copy));
-        Matcher advice = Pattern.compile("'quorate (peers remove s \\S+|standby detach s --name \\S+|archive stop s)'")
-                .matcher(awaitStatus(remote, "voters_missing"));
-        advice.results()
-                .map(step -> step.group(1))
-                .distinct()
-                .forEach(step -> remote.run(step + (step.startsWith("peers") ? "" : " --yes")));
+                output + remote.run("raid get s f --save " + copy) + Files.readString(copy));
+        Matcher advice = Pattern.compile("'quorate (standby detach s --name \\S+|archive stop s)'")
+                .matcher(awaitStatus(remote, "standby_stopped"));
+        advice.results().map(step -> step.group(1)).distinct().forEach(step -> remote.run(step + " --yes"));
         acknowledgeLosses(remote);
         remote.awaitHealthy();
     }

@@ -384,14 +384,6 @@ final class MemberChanges {
         }
     }
 
-    /** A restore keeps places for voters that this cluster never had. */
-    private boolean keepsPlace(ShardId shard, NodeId node) {
-        return calls.shards(calls.deadline()).stream()
-                .filter(record -> record.descriptor().shard().equals(shard))
-                .flatMap(record -> record.declared().vacancies().stream())
-                .anyMatch(vacancy -> vacancy.left().equals(node));
-    }
-
     /** The same under a condition; returns the expected members with this change. */
     ShardMembers remove(MemberCondition condition, NodeId node) {
         return remove(condition, node, Purpose.SHRINK);
@@ -402,7 +394,7 @@ final class MemberChanges {
         ShardId shard = condition.shard();
         // before anything changes: that there is no such node is a refusal
         Optional<Peer> found = condition.expected().on(node).or(() -> registered(node, deadline));
-        if (found.isEmpty() && (new CompletedChanges(calls, progress).wasRemoved(node) || keepsPlace(shard, node))) {
+        if (found.isEmpty() && new CompletedChanges(calls, progress).wasRemoved(node)) {
             ReplicaStatus status = calls.awaitLeaderOrMaster(shard, deadline);
             condition.checkRemoval(status, node);
             if (!status.isMultiMaster()) { // The shard may still keep a place for it.
