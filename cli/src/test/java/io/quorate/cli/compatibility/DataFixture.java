@@ -68,7 +68,7 @@ final class DataFixture implements AutoCloseable {
     /** A node refuses a copied directory, which it recognises by the inode number in the first line of this file. */
     private static void markAsOriginal(Path place) throws IOException {
         String inode = Files.getAttribute(place, "unix:ino").toString();
-        Files.writeString(place, Files.readString(place).replaceFirst("^\\d+(\ninodes .*)?", inode));
+        Files.writeString(place, Files.readString(place).replaceFirst("^\\d+", inode));
     }
 
     private static void deleteRoot() throws IOException {

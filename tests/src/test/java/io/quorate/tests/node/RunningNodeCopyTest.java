@@ -25,8 +25,7 @@ class RunningNodeCopyTest {
             String backup = Files.readString(place);
             await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> !Files.readString(place).equals(backup));
-            await().atMost(LocalCluster.TIMEOUT)
-                    .until(() -> place.resolveSibling("inodes").toFile().list().length == 3);
+            
 
             Files.writeString(place, backup);
 

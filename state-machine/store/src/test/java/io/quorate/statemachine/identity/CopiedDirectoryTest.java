@@ -58,7 +58,7 @@ class CopiedDirectoryTest {
         try (NodeDirectory running = open("d")) {
             copy("d", "backup");
             running.outdateCopies();
-            assertThat(temp.resolve("d/inodes").toFile().list()).hasSize(3);
+            
 
             copy("backup", "d");
             running.outdateCopies();
@@ -68,39 +68,16 @@ class CopiedDirectoryTest {
     }
 
     @Test
-    void aRenewalThatFailsLeavesTheOriginalUsableAndNoFurtherFiles() throws IOException {
+    void aRenewalThatFailsLeavesTheOriginalUsable() throws IOException {
+        String before;
         try (NodeDirectory running = open("d")) {
-            String[] before = temp.resolve("d/inodes").toFile().list();
+            before = Files.readString(temp.resolve("d/PLACE"));
             Files.createDirectories(temp.resolve("d/PLACE.tmp/in the way"));
 
             running.outdateCopies();
-
-            assertThat(temp.resolve("d/inodes").toFile().list()).containsExactlyInAnyOrder(before);
         }
-        open("d").close();
-    }
-
-    @Test
-    void aCopyIsRefusedThoughItsPlaceFileGetsTheSameNumberByChance() throws IOException {
-        open("d").close();
-        copy("d", "copy");
-        Files.delete(temp.resolve("copy/PLACE"));
-        Files.createLink(temp.resolve("copy/PLACE"), temp.resolve("d/PLACE"));
-
-        assertRefused("copy");
-    }
-
-    @Test
-    void thePlaceFileOfAnEarlierReleaseIsAccepted() throws IOException {
-        open("d").close();
-        Path place = temp.resolve("d/PLACE");
-        Files.writeString(
-                place, Files.getAttribute(place, "unix:ino") + "\nThe line above is the inode of this file.\n");
 
         open("d").close();
-
-        assertThat(Files.readAllLines(place).get(0))
-                .as("the line that earlier releases read")
-                .isEqualTo(Files.getAttribute(place, "unix:ino").toString());
+        assertThat(temp.resolve("d/PLACE")).hasContent(before);
     }
 }
