@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -130,10 +131,19 @@ final class ShardBackup {
                 .filter(found -> !found.equals(Protection.NONE));
     }
 
+    /** A shard that was split is in no backup, so its halves carry its losses. Its name is never used again, so this ends. */
+    private boolean isOrWasSplitInto(ShardId whole, ShardId shard) {
+        return whole.equals(shard)
+                || calls.onMetadata(HandOverOps.PLAN, new LogOps.Of(whole)).plan().stream()
+                        .filter(plan -> plan.isSplit() && plan.isDone())
+                        .flatMap(plan -> plan.successors().stream())
+                        .anyMatch(half -> isOrWasSplitInto(half.shard(), shard));
+    }
+
     private List<PossibleLoss> lossesOf(ShardId shard) {
         try {
             return calls.onMetadata(LossOps.LIST, AdminOperation.EMPTY).losses().stream()
-                    .filter(loss -> loss.shard().equals(shard))
+                    .filter(loss -> isOrWasSplitInto(loss.shard(), shard))
                     .toList();
         } catch (AdminException e) {
             if (e.kind() != AdminError.UNKNOWN_OPERATION) {

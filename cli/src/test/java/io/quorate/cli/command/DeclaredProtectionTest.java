@@ -63,7 +63,7 @@ class DeclaredProtectionTest {
                             new PossibleLoss("s-1", new ShardId("s"), Optional.empty(), Optional.empty(), LOSS, 1));
         }
         third.run("standby create s --replicas 1");
-        home.run("standby attach s " + third.servers() + " --name third");
+        home.run("standby attach s " + third.servers() + " --name third --wait");
         home.run("archive start s " + directory.resolve("archive"));
         Path file = Files.writeString(directory.resolve("file"), "content");
         assertThat(home.printed(0, "raid put s f " + file + " --redundancy raid1:3"))
@@ -115,6 +115,7 @@ class DeclaredProtectionTest {
                 },
                 remote,
                 output);
+        assertThat(remote.attempt("status --json").out()).contains("\"--wait\"");
         remote.run("standby attach s " + third.servers());
         remote.run("archive stop s --yes");
         acknowledgeLosses(remote);
@@ -125,7 +126,9 @@ class DeclaredProtectionTest {
         Pattern.compile("may have lost data \\((s-[0-9a-f]+)\\)")
                 .matcher(cluster.attempt("status").out())
                 .results()
-                .forEach(id -> cluster.run("losses acknowledge --yes " + id.group(1)));
+                .map(id -> id.group(1))
+                .distinct()
+                .forEach(id -> cluster.run("losses acknowledge --yes " + id));
     }
 
     @Test
@@ -142,7 +145,7 @@ class DeclaredProtectionTest {
         assertEach(
                 item -> switch (item) {
                     case VOTERS -> "s gets 2 of its 3 voters";
-                    case STANDBY -> "was a standby of this log";
+                    case STANDBY -> "was a synchronous standby of this log";
                     case ARCHIVE -> "before its restore, and is not now";
                     case FILE -> "content";
                     case LOSS -> LOSS;
@@ -185,5 +188,9 @@ class DeclaredProtectionTest {
         home.run("shards split s --yes");
         home.run("shards remove s --yes");
         assertThat(awaitStatus(home, "s-b has 1 of its 3 voters")).contains("s-a has 1 of its 3 voters", LOSS);
+
+        home.run("backup create " + directory.resolve("backups"));
+        remote.run("backup restore " + directory.resolve("backups"));
+        awaitStatus(remote, LOSS);
     }
 }

@@ -195,6 +195,8 @@ class LineageTest {
         nodes.run(restore + " --only s" + atA);
 
         assertThat(standing("b").guard()).isEqualTo(ShardGuard.ABSENT);
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> nodes.attempt("status" + atB).out().contains("standby_idle"));
         assertThat(standing("b").standby()).isTrue();
         nodes.run("kv put s second written" + atA);
         giveUpTheStandby(atA);

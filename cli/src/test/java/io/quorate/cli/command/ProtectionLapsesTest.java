@@ -144,6 +144,8 @@ class ProtectionLapsesTest {
         assertThat(directory.resolve("saved")).content().contains("\"key\":\"unshipped\",\"value\":\"acknowledged\"");
         nodes.run("standby attach s " + addresses.get(0) + atB);
         ship("second", atB, atA);
+        awaitDegraded("s has 1 of its 2 voters", atA);
+        nodes.run("peers remove s c" + atA);
         nodes.eventually("status" + atA);
     }
 

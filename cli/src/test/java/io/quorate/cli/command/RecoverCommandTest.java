@@ -107,6 +107,9 @@ class RecoverCommandTest {
                 new ObjectMapper().readTree(ok("salvage list --json").out()).findValuesAsText("id");
         assertThat(ofTheLostNode).isNotEmpty().allMatch(id -> id.contains("-n2-"));
         ofTheLostNode.forEach(id -> ok("salvage discard " + id + " --yes"));
+        assertThat(cluster.attempt("status").out())
+                .contains("orders has 1 of its 3 voters", "meta has 1 of its 3 voters");
+        cluster.giveUpLostVoters();
         Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         cluster.json(ExitCode.PARTLY, "status").path("findings").findValuesAsText("code"))
                 .as("the file has one of its three copies")

@@ -88,6 +88,7 @@ class SalvageTest {
                     .isEqualTo(ExitCode.USAGE.status());
             nodes.run("salvage discard " + id + " --yes");
         }
+        nodes.giveUpLostVoters();
         nodes.eventually("status");
         assertThat(ids(" --data-directory " + directory.resolve("n2"))).isEmpty();
         assertThat(ids(" --data-directory " + directory.resolve("n3"))).hasSize(2);

@@ -45,6 +45,9 @@ final class ModelSite {
     /** Whether its shard is an independent copy, which no client uses. */
     boolean isCopy;
 
+    /** Whether it became a copy by the promotion of a detached standby. */
+    boolean isDrill;
+
     private long removedUpTo;
 
     ModelSite(int number, LongSupplier clock) {
@@ -122,6 +125,7 @@ final class ModelSite {
         removedUpTo = shard.descriptor.generation().created().value();
         files.clear();
         isCopy = false;
+        isDrill = false;
         tick();
     }
 

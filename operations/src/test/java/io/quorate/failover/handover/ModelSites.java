@@ -111,6 +111,7 @@ final class ModelSites {
             slot.introduced = true;
         }
         receiver.follow(sender, most);
+        other.isCopy = site.isCopy;
         slot.applied = receiver.entries.size();
         return Optional.empty();
     }

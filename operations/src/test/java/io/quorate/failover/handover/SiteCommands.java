@@ -74,7 +74,11 @@ final class SiteCommands {
 
     /** Creates the standby if the other site has no shard. */
     boolean attach(ModelSite primary, ModelSite standby, String slot) {
-        if (!primary.isPrimary() || primary.isCopy || standby.lost || standby == primary || standby.wasSplit()) {
+        if (!primary.isPrimary()
+                || primary.isCopy && (!standby.up || standby.shard().isPresent())
+                || standby.lost
+                || standby == primary
+                || standby.wasSplit()) {
             return false;
         }
         ModelShard shard = primary.shard().orElseThrow();
@@ -83,13 +87,17 @@ final class SiteCommands {
         }
         if (standby.up && standby.shard().isEmpty()) {
             standby.cluster.create(SHARD, true);
+            standby.isCopy = primary.isCopy;
         }
         ModelWorld.addSlot(
                 shard,
                 slot,
                 new ShipTarget(List.of(standby.cluster.address), Optional.empty(), Compression.NONE).toString());
         sites.ship(primary, 100);
-        if (sites.isFed(standby) && shard.slots.containsKey(slot) && shard.slots.get(slot).introduced) {
+        if (!primary.isCopy
+                && sites.isFed(standby)
+                && shard.slots.containsKey(slot)
+                && shard.slots.get(slot).introduced) {
             rules.standbys.add(standby);
         }
         return true;
@@ -155,7 +163,8 @@ final class SiteCommands {
         }
         site.tick();
         rules.standbys.remove(site);
-        site.isCopy |= site.lineage.isCopyOf(before, shard.history());
+        site.isDrill |= site.lineage.isCopyOf(before, shard.history());
+        site.isCopy |= site.isDrill;
         if (!site.isCopy) {
             rules.promotedLast = rules.promotedLast.map(earlier -> site);
             rules.announceWhatItLacks(shard);
@@ -198,7 +207,7 @@ final class SiteCommands {
                         .procedure(new StandbySwitchover.Request(slot, List.of(), false, MAX_PAUSE)));
         if (standby.shard().filter(ModelShard::isWritable).isPresent()) {
             standby.tick();
-            rules.promotedLast = rules.promotedLast.map(earlier -> standby);
+            rules.promotedLast = rules.promotedLast.map(earlier -> standby.isCopy ? earlier : standby);
             rules.standbys.remove(standby);
         }
         return done;

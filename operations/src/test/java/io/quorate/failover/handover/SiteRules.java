@@ -99,9 +99,21 @@ final class SiteRules {
                 () -> one + " and " + other + " have met, and both take writes");
     }
 
+    /** The copy of a drill must not make its original look unhealthy. */
+    void checkNoCopyIsARival() {
+        for (ModelSite site : sites.running()) {
+            Rule.THERE_IS_A_WAY_ON.check(
+                    !site.isPrimary()
+                            || site.isCopy
+                            || sites.rivalsOf(site).stream().noneMatch(other -> other.isDrill),
+                    () -> site + " takes the copy of a drill for a second writable side");
+        }
+    }
+
     void checkNoWrongFence() {
         promotedLast.ifPresent(site -> Rule.ONE_WRITABLE_SIDE.check(
                 site.lost
+                        || site.isCopy
                         || site.shard()
                                 .flatMap(shard -> shard.standing().fork())
                                 .isEmpty(),

@@ -169,6 +169,7 @@ final class SiteSimulation {
     private boolean takeAdvisedStep() {
         sites.settle();
         List<Finding> findings = sites.findings();
+        rules.checkNoCopyIsARival();
         nextSteps.keySet().retainAll(findings);
         Optional<Finding> first = findings.stream()
                 .min(Comparator.comparing((Finding finding) -> nextSteps.getOrDefault(finding, 0)

@@ -25,7 +25,6 @@ class RunningNodeCopyTest {
             String backup = Files.readString(place);
             await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> !Files.readString(place).equals(backup));
-            
 
             Files.writeString(place, backup);
 

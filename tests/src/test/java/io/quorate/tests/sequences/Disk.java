@@ -30,9 +30,7 @@ final class Disk {
         delete(to);
         for (Path file : tree(from).toList()) {
             Path copy = to.resolve(from.relativize(file));
-            call(() -> file.endsWith("PLACE") 
-                    ? Files.createLink(copy, file)
-                    : Files.copy(file, copy));
+            call(() -> file.endsWith("PLACE") ? Files.createLink(copy, file) : Files.copy(file, copy));
         }
     }
 

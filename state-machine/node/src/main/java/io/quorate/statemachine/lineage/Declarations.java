@@ -10,6 +10,7 @@ import io.quorate.topology.ShardDescriptor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -56,9 +57,12 @@ record Declarations(FamilyMember member, Family family) {
                         wanted.example()));
     }
 
-    /** Returns the link over which this primary was a standby until its promotion, if it has had only one since. */
+    /** Returns the link over which this primary was a standby until its promotion. One that was restored has that of its original. */
     private Optional<Link> linkToPredecessor() {
         return family.linkOf(member.side())
+                .or(() -> family.links().stream()
+                        .max(Comparator.comparingLong(Link::stamp))
+                        .filter(link -> !link.attachment().primary().equals(member.side())))
                 .filter(link -> !member.standby() && !family.isDetached(member.side()))
                 .filter(link -> family.promotionOf(member.side())
                         .filter(own -> own.stamp() > link.stamp() && own.generation() == member.generation())
@@ -133,7 +137,8 @@ record Declarations(FamilyMember member, Family family) {
 
     String describeUnfed(Link link) {
         return link.standby() + " at " + String.join(",", link.attachment().addresses())
-                + " was a standby of this log, and receives nothing now";
+                + (link.attachment().awaited() ? " was a synchronous standby" : " was a standby")
+                + " of this log, may have writes that this shard lacks, and receives nothing now";
     }
 
     /**
@@ -157,7 +162,7 @@ record Declarations(FamilyMember member, Family family) {
 
     /** A side that was promoted since its attachment has replaced this one, or was replaced and reports that itself. */
     private Stream<Link> otherStandbys(List<ShipTarget> receivers) {
-        if (member.standby() || family.isDetached(member.side())) {
+        if (!isPrimaryOrSplit() || family.isDetached(member.side())) {
             return Stream.empty();
         }
         return family.links().stream()
@@ -166,10 +171,18 @@ record Declarations(FamilyMember member, Family family) {
                         .filter(Family.Presence::isRemoved)
                         .isEmpty())
                 .filter(link -> !family.wasPromotedSince(link))
+                .filter(link -> !family.areSeparate(
+                        member.history(),
+                        family.historyOf(
+                                link.attachment().primary(), link.attachment().generation())))
                 .filter(link -> receivers.stream().noneMatch(target -> reaches(target, link.standby())))
                 .filter(link -> family.declared(member.side(), Item.GIVEN_UP, slotNameOf(link.standby()))
                         .filter(givenUp -> givenUp.value() >= link.stamp())
                         .isEmpty());
+    }
+
+    private boolean isPrimaryOrSplit() {
+        return !member.standby() || member.splitAfter().isPresent();
     }
 
     private boolean reaches(ShipTarget target, Side side) {
@@ -186,7 +199,7 @@ record Declarations(FamilyMember member, Family family) {
     /** Returns the standby that {@link #slotNameOf} has given this name. */
     Optional<Link> linkNamed(String slot) {
         return family.links().stream()
-                .filter(link -> !member.standby() && slotNameOf(link.standby()).equals(slot))
+                .filter(link -> isPrimaryOrSplit() && slotNameOf(link.standby()).equals(slot))
                 .findAny();
     }
 

@@ -1,15 +1,20 @@
 package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.ship.LogHistory;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.BinaryOperator;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -33,6 +38,9 @@ public record Family(
 
     /** The most addresses of a site or a link. */
     static final int MAX_ADDRESSES = 64;
+
+    /** A standby that was recovered more often before it became a copy is reported as a second writable side. */
+    private static final int MAX_RECOVERIES = 4;
 
     /** The addresses of the nodes of a side's cluster. */
     public record Site(Side side, long stamp, List<String> addresses) {
@@ -84,8 +92,18 @@ public record Family(
      *
      * @param generation of the primary, without recoveries
      * @param addresses as the operator gave them, so they may be those of proxies or of HTTP ports
+     * @param awaited whether writes wait for the standby; release 0.4 does not say
      */
-    public record Attachment(Side primary, long generation, String slot, List<String> addresses) {
+    public record Attachment(
+            Side primary,
+            long generation,
+            String slot,
+            List<String> addresses,
+            @IfSet boolean awaited) {
+        Attachment(Side primary, long generation, String slot, List<String> addresses) {
+            this(primary, generation, slot, addresses, false);
+        }
+
         public Attachment {
             addresses = addresses.stream().limit(MAX_ADDRESSES).toList();
         }
@@ -237,6 +255,28 @@ public record Family(
         return promotions.stream().filter(found -> found.side.equals(side)).max(Promotion.ORDER);
     }
 
+    private LogHistory historyOf(Side side) {
+        return historyOf(side, presenceOf(side).map(Presence::generation).orElse(1L));
+    }
+
+    /** Returns the history with which a side's shard was last promoted, as a copy or a successor; empty if it never was. */
+    LogHistory historyOf(Side side, long generation) {
+        Set<UUID> groups = Stream.iterate(new Generation(generation), Generation::recovered)
+                .limit(copies.isEmpty() ? 0 : MAX_RECOVERIES)
+                .map(each -> ShardDescriptor.groupId(side.cluster(), side.shard(), each))
+                .collect(Collectors.toSet());
+        return Stream.concat(
+                        copies.stream()
+                                .filter(copy -> groups.contains(
+                                        copy.lives().get(copy.life() - 1).group())),
+                        promotionOf(side)
+                                .filter(last -> last.generation == generation)
+                                .map(Promotion::history)
+                                .stream())
+                .max(Comparator.comparingInt(LogHistory::life))
+                .orElse(LogHistory.NONE);
+    }
+
     /** Returns true if the side's shard was split. */
     boolean isSplit(Side side) {
         return splitOf(side).isPresent();
@@ -258,6 +298,9 @@ public record Family(
 
     /** Returns true if the other side may take writes beside this one, and no rule would fence either. */
     boolean mustWatch(Side own, Side other) {
+        if (areSeparate(historyOf(own), historyOf(other))) {
+            return false;
+        }
         return areUnlinked(own, other)
                 || Stream.of(own, other).flatMap(side -> splitOf(side).stream()).anyMatch(split -> promotions.stream()
                         .anyMatch(rival -> !rival.equals(split) && rival.stamp >= split.stamp));

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.lineage.Family.Link;
 import io.quorate.statemachine.ship.ShipTarget;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,6 +29,20 @@ record FamilyFindings(FamilyMember member, Family family) {
                 member.successor(family).isPresent()
                         ? List.of(NextAction.giveUp("shards", "remove", shard()))
                         : List.of(NextAction.WAIT, NextAction.giveUp("standby", "promote", shard()))));
+    }
+
+    /** Such a standby hears no primary and waits for none, so nothing else tells that it protects nothing. */
+    Optional<ClusterFinding> ofIdleStandby() {
+        return family.linkOf(member.side())
+                .filter(link -> member.standby() && link.stage() == Family.Stage.IDLE)
+                .filter(link -> !member.isHeld(family) && !family.wasPromotedSince(link))
+                .map(link -> new ClusterFinding(
+                        Code.STANDBY_IDLE,
+                        "",
+                        shard(),
+                        "shard " + shard() + " is a standby that receives nothing, because its primary, "
+                                + link.attachment().primary() + ", was removed or replaced",
+                        List.of(NextAction.INSPECT)));
     }
 
     String describeHeld(String why) {
@@ -58,19 +73,25 @@ record FamilyFindings(FamilyMember member, Family family) {
 
     private ClusterFinding ofUnfed(Link link, Declarations declared) {
         String slot = Declarations.slotNameOf(link.standby());
-        String addresses = String.join(",", link.attachment().addresses());
-        String name = link.standby().shard().value();
+        List<String> attach = new ArrayList<>(List.of("standby", "attach", shard()));
+        attach.add(String.join(",", link.attachment().addresses()));
+        attach.addAll(List.of("--as", link.standby().shard().value(), "--name", slot));
+        if (link.attachment().awaited()) {
+            attach.add("--wait");
+        }
+        NextAction giveUp = NextAction.giveUp("standby", "detach", shard(), "--name", slot);
+        // The halves of a split cannot ship to the standby of the whole.
+        boolean split = member.splitAfter().isPresent();
         return new ClusterFinding(
                 Code.STANDBY_STOPPED,
                 "",
                 shard(),
-                "shard " + shard() + ": " + declared.describeUnfed(link)
-                        + "; attach it, or give it up with 'quorate standby detach " + shard() + " --name " + slot
-                        + "'",
-                List.of(
-                        NextAction.WAIT,
-                        NextAction.run("standby", "attach", shard(), addresses, "--as", name, "--name", slot),
-                        NextAction.giveUp("standby", "detach", shard(), "--name", slot)));
+                "shard " + shard() + ": " + declared.describeUnfed(link) + "; "
+                        + (split ? "give each half a standby, and" : "attach it, or")
+                        + " give it up with 'quorate standby detach " + shard() + " --name " + slot + "'",
+                split
+                        ? List.of(NextAction.INSPECT, giveUp)
+                        : List.of(NextAction.WAIT, NextAction.run(attach.toArray(String[]::new)), giveUp));
     }
 
     private ClusterFinding ofDetachment(Link link) {

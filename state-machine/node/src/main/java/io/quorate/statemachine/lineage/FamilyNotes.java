@@ -40,8 +40,11 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
     public void introduce(HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
         FamilyMember member = LocalFamilies.memberOf(primary);
         FamilyKey key = member.key().orElseThrow();
+        boolean awaited = primary.slots().stream()
+                .anyMatch(status ->
+                        status.slot().name().equals(slot) && status.slot().awaited());
         Family.Attachment attachment =
-                new Family.Attachment(member.side(), member.generation(), slot, target.addresses());
+                new Family.Attachment(member.side(), member.generation(), slot, target.addresses(), awaited);
         FamilyNote note = new FamilyNote(
                 member.side(),
                 key.root(),

@@ -347,9 +347,9 @@ public final class LineageKeeper implements AutoCloseable {
                     findings.add(FamilyFindings.ofWritableSide(family, local.sideOf(key), side, address)));
             local.led(key).ifPresent(replica -> {
                 FamilyFindings own = new FamilyFindings(LocalFamilies.memberOf(replica), family);
-                own.ofRestore().ifPresent(findings::add);
+                own.ofRestore().or(own::ofIdleStandby).ifPresent(findings::add);
                 // The standbys may be those of a rival.
-                if (writable && rivals.isEmpty()) {
+                if ((writable || family.isSplit(local.sideOf(key))) && rivals.isEmpty()) {
                     findings.addAll(own.ofStandbys(LocalFamilies.receiversOf(replica)));
                 }
             });

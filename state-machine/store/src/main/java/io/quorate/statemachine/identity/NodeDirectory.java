@@ -41,7 +41,7 @@ public final class NodeDirectory implements AutoCloseable {
     private static final String FORMER = "former-";
     /** What may lie in a directory that is formatted: leftovers of a format that was interrupted, and what mkfs puts there. */
     private static final Set<String> NOTHING =
-            Set.of(LOCK, NODE + ".tmp", PlaceFile.NAME, PlaceFile.NAME + ".tmp",  "lost+found");
+            Set.of(LOCK, NODE + ".tmp", PlaceFile.NAME, PlaceFile.NAME + ".tmp", "lost+found");
 
     private final Path path;
     private final FileChannel lock;

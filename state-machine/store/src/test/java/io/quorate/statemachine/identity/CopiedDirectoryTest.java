@@ -58,7 +58,6 @@ class CopiedDirectoryTest {
         try (NodeDirectory running = open("d")) {
             copy("d", "backup");
             running.outdateCopies();
-            
 
             copy("backup", "d");
             running.outdateCopies();

@@ -85,6 +85,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         BACKUP_RETAINED(Severity.NOTICE, "Restore what you need, then run 'quorate backup delete'."),
         IDEMPOTENCY_KEYS_EVICTED(Severity.NOTICE, "Retry sooner than that, send fewer keys, or split the shard."),
         TIME_AHEAD(Severity.NOTICE, "Correct the nodes' clocks. The shard's time never goes back."),
+        STANDBY_IDLE(Severity.NOTICE, "Attach it to the new primary, or promote or remove it."),
         DETACHMENT_UNCONFIRMED(Severity.NOTICE, "Let the two clusters reach each other, or keep the standby off."),
         SLOT_INVALIDATED(Severity.NOTICE, "Drop the slot, and start its reader from a copy of the state."),
         COMPARISON_SUSPENDED(Severity.NOTICE, "Give the state a read view, or run 'quorate verify' at a quiet time."),
