@@ -143,7 +143,7 @@ final class ModelSite {
                 .map(rival -> lineage.ofRival(rival.lineage))
                 .forEach(
                         finding -> findings.add(new Finding(this, finding.code().toString(), finding.actions())));
-        if (shard().filter(shard -> !shard.isSealed()).isEmpty()) {
+        if (shard().isEmpty()) {
             return findings;
         }
         Replica replica = replica();
@@ -151,6 +151,9 @@ final class ModelSite {
                 .filter(finding -> finding.code().severity != ClusterFinding.Severity.NOTICE)
                 .forEach(
                         finding -> findings.add(new Finding(this, finding.code().toString(), finding.actions())));
+        if (replica.standing().succeeded()) {
+            return findings;
+        }
         if (replica.standing().fork().isPresent()) {
             findings.add(new Finding(
                     this,

@@ -109,9 +109,10 @@ final class ModelSites {
             slot.introducedInTimeline = sender.history().life();
             site.lineage.introduce(site.replica(), slot.command.slot(), other.lineage, other.replica());
             slot.introduced = true;
+            other.isCopy = site.isCopy;
         }
         receiver.follow(sender, most);
-        other.isCopy = site.isCopy;
+
         slot.applied = receiver.entries.size();
         return Optional.empty();
     }
@@ -123,6 +124,10 @@ final class ModelSites {
                 && !site.lineage.mayBeCopy(site.replica(), other.lineage, receiver.history())) {
             site.demote(receiver.history());
         }
+    }
+
+    boolean shipsTo(ModelSite primary, ModelSite standby) {
+        return primary.replica().slots().values().stream().anyMatch(target -> at(target) == standby);
     }
 
     boolean isFed(ModelSite standby) {

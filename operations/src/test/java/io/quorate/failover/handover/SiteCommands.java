@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** The operator's commands on model sites. Each returns whether it was carried out. */
@@ -104,7 +105,7 @@ final class SiteCommands {
     }
 
     boolean detach(ModelSite primary, String slot) {
-        if (!primary.isPrimary()) {
+        if (!primary.isPrimary() && primary.shard().filter(ModelShard::isSealed).isEmpty()) {
             return false;
         }
         ModelShard shard = primary.shard().orElseThrow();
@@ -334,7 +335,7 @@ final class SiteCommands {
                 .toList();
     }
 
-    /** Follows {@code ForkOperations}. If the logs cannot be compared, everything is saved. */
+    /** Follows {@code ForkOperations}. If the logs cannot be compared, it relies on what the standbys have confirmed. */
     private int forkOf(ModelSite site) {
         ModelShard shard = site.shard().orElseThrow();
         Lsn promotion = shard.standing().fork().orElseThrow();
@@ -346,7 +347,13 @@ final class SiteCommands {
                 .map(Successor::common)
                 .orElse(promotion)
                 .value();
-        return comparable ? (int) Math.min(shard.entries.size(), Math.min(promotion.value(), common)) : 0;
+        long confirmed = shard.slots.values().stream()
+                .mapToLong(slot -> slot.applied)
+                .min()
+                .orElse(0);
+        return (int) LongStream.of(shard.entries.size(), promotion.value(), common, comparable ? common : confirmed)
+                .min()
+                .orElseThrow();
     }
 
     private final class Gate extends ModelGate {

@@ -120,6 +120,12 @@ final class SiteRules {
                 () -> site + " is fenced, although no other side was promoted after it"));
     }
 
+    /** The notice about an idle standby says that it may have writes which the successor lacks. */
+    private static boolean namesAsLeftBehind(ModelSite site, String key) {
+        return site.shard().filter(shard -> shard.rows.contains(key)).isPresent()
+                && site.lineage.reportsIdleStandby(site.replica());
+    }
+
     /** Checks what the status promises once no site has a finding. */
     void checkHealthy() {
         List<ModelShard> writable = sites.running().stream()
@@ -132,7 +138,8 @@ final class SiteRules {
             Rule.NO_SILENT_LOSS.check(
                     announced.contains(key)
                             || writable.stream().anyMatch(shard -> shard.rows.contains(key))
-                            || sites.running().stream().anyMatch(site -> site.kept.contains(key)),
+                            || sites.running().stream()
+                                    .anyMatch(site -> site.kept.contains(key) || namesAsLeftBehind(site, key)),
                     () -> "no primary has " + key + ", and nothing has said so");
         }
         for (ModelSite standby : standbys) {

@@ -74,6 +74,13 @@ final class SiteSimulation {
         add("heal", 3, (site, other) -> site.cutOffFrom.remove(other) && other.cutOffFrom.remove(site));
         add("stop", 2, (site, other) -> stop(other, false));
         add("lose", 1, (site, other) -> stop(other, true));
+        add(
+                "lose a successor",
+                6,
+                (site, other) ->
+                        site.shard().flatMap(shard -> shard.standing().fork()).isPresent()
+                                && other.isPrimary()
+                                && stop(other, true));
         add("start", 4, (site, other) -> start(other));
     }
 
@@ -203,8 +210,8 @@ final class SiteSimulation {
             rules.acceptDestruction();
         }
         if (action.givesUpData() && done && List.of("drop", "detach").contains(words.get(1))) {
-            sites.running().stream()
-                    .filter(other -> other.isStandby() && !sites.isFed(other))
+            sites.all.stream()
+                    .filter(other -> other.isStandby() && !sites.shipsTo(site, other))
                     .forEach(other -> rules.giveUpWhatOnlyItHas(other, site));
         }
         return done;

@@ -187,6 +187,10 @@ public final class ModelLineage {
         return held;
     }
 
+    public boolean reportsIdleStandby(Replica replica) {
+        return new FamilyFindings(replica.member(), family).ofIdleStandby().isPresent();
+    }
+
     public ClusterFinding ofRival(ModelLineage rival) {
         return FamilyFindings.ofWritableSide(family, side, rival.side, rival.address);
     }
@@ -194,7 +198,7 @@ public final class ModelLineage {
     public List<ClusterFinding> findings(Replica replica, boolean hasRivals) {
         FamilyFindings own = new FamilyFindings(replica.member(), family);
         List<ClusterFinding> findings = new ArrayList<>(own.ofRestore().stream().toList());
-        if (!replica.standing().standby() && !isFenced(replica) && !hasRivals) {
+        if ((!replica.standing().standby() && !isFenced(replica) || family.isSplit(side)) && !hasRivals) {
             findings.addAll(own.ofStandbys(replica.receivers()));
         }
         return findings;

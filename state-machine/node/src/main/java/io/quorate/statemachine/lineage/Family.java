@@ -40,7 +40,7 @@ public record Family(
     static final int MAX_ADDRESSES = 64;
 
     /** A standby that was recovered more often before it became a copy is reported as a second writable side. */
-    private static final int MAX_RECOVERIES = 4;
+    private static final int MAX_RECOVERIES = 16;
 
     /** The addresses of the nodes of a side's cluster. */
     public record Site(Side side, long stamp, List<String> addresses) {

@@ -41,7 +41,8 @@ record FamilyFindings(FamilyMember member, Family family) {
                         "",
                         shard(),
                         "shard " + shard() + " is a standby that receives nothing, because its primary, "
-                                + link.attachment().primary() + ", was removed or replaced",
+                                + link.attachment().primary()
+                                + ", was removed or replaced; it may have writes that the successor lacks",
                         List.of(NextAction.INSPECT)));
     }
 

@@ -79,9 +79,21 @@ record FamilyMember(
     /** Records the last promotion as one that replaces the primary, even if the standby has heard of a detachment meanwhile. */
     Family takeOver(Family family, long nowMillis) {
         return lastPromotion(family)
-                .map(promoted ->
-                        family.with(new Promotion(side(), generation(), promoted, family.nextStamp(nowMillis))))
+                .map(promoted -> leftCopyEarly(family, promoted)
+                        ? family.withCopy(promoted)
+                        : family.with(new Promotion(side(), generation(), promoted, family.nextStamp(nowMillis))))
                 .orElse(family);
+    }
+
+    /** The standby of a copy may be promoted before it has reached the copy's timeline, and must not replace the original either. */
+    private boolean leftCopyEarly(Family family, LogHistory promoted) {
+        return family.linkOf(side())
+                .map(link -> family.historyOf(
+                        link.attachment().primary(), link.attachment().generation()))
+                .filter(primary -> family.copies().stream()
+                        .anyMatch(copy -> Timelines.begins(primary, copy) && !Timelines.begins(promoted, copy)))
+                .filter(primary -> family.areSeparate(primary, promoted))
+                .isPresent();
     }
 
     private Optional<LogHistory> lastPromotion(Family family) {
@@ -236,12 +248,18 @@ record FamilyMember(
                                         >= link.attachment().generation())
                                 .isPresent()
                         || family.promotionsAround(history).stream()
-                                .anyMatch(promotion -> promotion.stamp() > link.stamp()
+                                .anyMatch(promotion -> (promotion.stamp() > link.stamp()
+                                                || isLastAndSplit(family, promotion))
                                         && isRival(promotion)
                                         && !promotion
                                                 .side()
                                                 .equals(link.attachment().primary())))
                 .isPresent();
+    }
+
+    /** A former primary may attach a standby after it has heard of a split. That standby cannot replace the halves either. */
+    private boolean isLastAndSplit(Family family, Promotion promotion) {
+        return isSplit(family, promotion) && successor(family).equals(Optional.of(promotion));
     }
 
     /**
