@@ -118,6 +118,9 @@ final class SiteSimulation {
             rules.promotedLast = Optional.of(first);
             commands.write(first);
             commands.attach(first, sites.all.get(1));
+            if (sites.world.oneIn(2)) {
+                commands.attach(first, sites.all.get(2));
+            }
             for (int step = 0; step < STEPS; step++) {
                 step();
             }
