@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * The file {@code PLACE}, by which a data directory is told from its copies, and from itself when it comes back from a backup.
  *
  * <p>It holds the number by which its own file system knows it (inode). Who copies files, copies that number into a file that has
- * another one; renames and mounts keep it. A node makes the file anew at its start, at its stop and periodically, so that a backup from before it is known, too, when its files are
- * written into those that are there. An image of a whole file system keeps numbers, and so is not recognised.
+ * another one; renames and mounts keep it. A node recreates the file at its start, at its stop and periodically, so it also recognises an
+ * older backup that was written into the existing files. An image of a whole file system keeps numbers, and so is not recognised.
  *
  * <p>Text, so that people can read and change it: the first line is the number, or {@value #ANYWHERE} on file systems that number their
  * files anew at each mount. Without the file, the directory is taken for the original and gets one.
@@ -81,7 +81,7 @@ final class PlaceFile {
         try {
             write(file, random);
         } catch (IOException e) { // a full disk: what is there still holds
-            log.warn("{} cannot be made anew, which is tried again later: {}", file, e.toString());
+            log.warn("{} cannot be recreated, and the node will try again later: {}", file, e.toString());
         }
     }
 

@@ -122,7 +122,7 @@ record LastCopies(HostSettings settings, HostDirectory directory, Supplier<List<
             }
         }
         Optional<SetAsideReplica> kept = copy.to(kept(), settings.self(), reason, contacts.get());
-        if (SetAsideReplica.awaitsTransfer(reason)) {
+        if (SetAsideReplica.Cause.of(reason) == SetAsideReplica.Cause.TRANSFER) {
             kept.ifPresent(replica ->
                     log.info("[{}/{}] is set aside as {}: {}", settings.self(), shard.shard(), replica.id(), reason));
             return kept;

@@ -400,7 +400,7 @@ public final class ReplicaRecovery {
                 continue;
             }
             Optional<HeldWrites> held = kept.heldBy(copy.id());
-            if (copy.reason().equals(SetAsideReplica.untilTransferOf(next.generation()))) {
+            if (copy.awaitsTransferOf(next.generation())) {
                 kept.discard(copy.id(), Warrant.transferred());
             } else if (held.isPresent()) {
                 UUID group = ShardDescriptor.groupId(

@@ -31,10 +31,15 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
     public enum Cause {
         DAMAGE,
         DIFFERENCE,
+        /** A recovery keeps it until its node has received the next generation. */
+        TRANSFER,
         OTHER;
 
         /** Decodes the mark of a stored reason. */
         public static Cause of(String reason) {
+            if (reason.startsWith(UNTIL_TRANSFER)) {
+                return TRANSFER;
+            }
             return reason.startsWith(DAMAGED) ? DAMAGE : reason.startsWith(DIFFERS) ? DIFFERENCE : OTHER;
         }
     }
@@ -68,9 +73,9 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
         return UNTIL_TRANSFER + next;
     }
 
-    /** Returns true if a reason is one of {@link #untilTransferOf}. */
-    public static boolean awaitsTransfer(String reason) {
-        return reason.startsWith(UNTIL_TRANSFER);
+    /** Returns true if a recovery keeps it until its node has received this generation. */
+    public boolean awaitsTransferOf(Generation next) {
+        return reason.equals(untilTransferOf(next));
     }
 
     /** Returns true if it is a damaged replica of this generation of a shard. */
