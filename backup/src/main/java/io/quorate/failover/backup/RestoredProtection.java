@@ -3,7 +3,9 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.Protection;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.LossOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
@@ -27,13 +29,16 @@ record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport rep
         for (PossibleLoss loss : original().losses()) {
             report.warn("shard " + saved.name() + " may have lost data before the backup: " + loss.message());
             if (replacesOriginal && !admin.cluster().equals(Optional.of(origin))) {
-                record(new PossibleLoss(
-                        loss.id(),
-                        loss.shard(),
-                        Optional.empty(),
-                        Optional.empty(),
-                        loss.message(),
-                        loss.timeMillis()));
+                tellLosses(
+                        NodeModules.calls(admin),
+                        LossOps.RECORD,
+                        new PossibleLoss(
+                                loss.id(),
+                                loss.shard(),
+                                Optional.empty(),
+                                Optional.empty(),
+                                loss.message(),
+                                loss.timeMillis()));
             }
         }
     }
@@ -45,9 +50,9 @@ record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport rep
         }
     }
 
-    private void record(PossibleLoss loss) {
+    static <Q> void tellLosses(ClusterCalls calls, AdminOperation<Q, AdminOperation.Empty> operation, Q request) {
         try {
-            NodeModules.calls(admin).onMetadata(LossOps.RECORD, loss);
+            calls.onMetadata(operation, request);
         } catch (AdminException e) {
             // Release 0.3 records no losses.
             if (e.kind() != AdminError.UNKNOWN_OPERATION) {

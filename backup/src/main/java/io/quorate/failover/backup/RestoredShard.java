@@ -8,7 +8,6 @@ import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
-import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
@@ -228,7 +227,8 @@ final class RestoredShard {
 
     /** The shard serves before it has its files, and the restore may never come back for them. */
     private void reportMissingFiles() {
-        tellLosses(
+        RestoredProtection.tellLosses(
+                calls,
                 LossOps.RECORD,
                 new PossibleLoss(
                         idOfMissingFiles(),
@@ -245,20 +245,9 @@ final class RestoredShard {
         return name + "-" + group.substring(group.length() - 12);
     }
 
-    private <Q> void tellLosses(AdminOperation<Q, AdminOperation.Empty> operation, Q request) {
-        try {
-            calls.onMetadata(operation, request);
-        } catch (AdminException e) {
-            // Release 0.3 records no losses.
-            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
-                throw e;
-            }
-        }
-    }
-
     private void end() {
         if (!saved.files().isEmpty()) {
-            tellLosses(LossOps.CLEAR, new LossOps.Id(idOfMissingFiles()));
+            RestoredProtection.tellLosses(calls, LossOps.CLEAR, new LossOps.Id(idOfMissingFiles()));
         }
         store(mark.at(Stage.FINISHED));
     }

@@ -18,6 +18,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
@@ -43,9 +44,11 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -114,19 +117,39 @@ final class ShardBackup {
                 copyFiles(shard, UserFiles.of(objects)),
                 objects.tiering(),
                 slots.stream().map(AdminReplies.SlotInfo::name).toList(),
-                protectionOf(name, slots));
+                protectionOf(name, archivesOf(name, slots)));
     }
 
-    private Optional<Protection> protectionOf(ShardId shard, List<AdminReplies.SlotInfo> slots) {
+    /** An archive that has ended still counts, until an operator replaces or stops it. */
+    private List<String> archivesOf(ShardId shard, List<AdminReplies.SlotInfo> slots) {
+        Set<String> places = new LinkedHashSet<>();
+        slots.stream()
+                .map(AdminReplies.SlotInfo::target)
+                .filter(ArchiveTarget::isOne)
+                .forEach(target -> places.add(ArchiveTarget.parse(target).place()));
+        try {
+            places.addAll(calls.onMetadata(ProtectionLapses.ENDED, new ProtectionLapses.EndedQuery(shard, true))
+                    .places());
+            places.addAll(calls.onLeader(
+                            shard,
+                            ProtectionLapses.ENDED,
+                            new ProtectionLapses.EndedQuery(shard, false),
+                            calls.deadline())
+                    .places());
+        } catch (AdminException e) {
+            // Release 0.4 does not say.
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+        }
+        return List.copyOf(places);
+    }
+
+    private Optional<Protection> protectionOf(ShardId shard, List<String> archives) {
         int voters = calls.onMetadata(ShardOps.LIST, new ShardOps.Find(Optional.of(shard.value()))).shards().stream()
                 .filter(record -> record.descriptor().shard().equals(shard))
                 .mapToInt(record -> record.declared().count())
                 .sum();
-        List<String> archives = slots.stream()
-                .map(AdminReplies.SlotInfo::target)
-                .filter(ArchiveTarget::isOne)
-                .map(target -> ArchiveTarget.parse(target).place())
-                .toList();
         return Optional.of(new Protection(voters, archives, lossesOf(shard)))
                 .filter(found -> !found.equals(Protection.NONE));
     }

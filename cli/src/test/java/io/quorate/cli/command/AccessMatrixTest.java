@@ -103,7 +103,7 @@ class AccessMatrixTest {
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
             repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear
             operations.submit operations.join operations.abort operations.claim operations.report operations.heartbeat
-            rejoin.plan rejoin.begin rejoin.end archive.ended scrub.note salvage.copy nodes.formed nodes.markFormed
+            rejoin.plan rejoin.begin rejoin.end archive.ended archive.findEnded scrub.note salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove
             recovery.combine
             recovery.read recovery.finish arbiter.set arbiter.remove arbiter.takeOver arbiter.record.poll arbiter.record.create

@@ -29,7 +29,9 @@ public record Declaration(Side side, Item item, String subject, long stamp, long
         /** The stamp of the link whose primary's files and losses this side has reported after its promotion. */
         REPORTED,
         /** The stamp of a link whose standby an operator has given up. The subject names the standby. */
-        GIVEN_UP
+        GIVEN_UP,
+        /** The number of the timeline in which a standby of the side's own cluster took its place. The subject names its group. */
+        REPLACED
     }
 
     public Declaration {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.lineage.Family.Link;
 import io.quorate.statemachine.lineage.Family.Stage;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.ship.LogHistory;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -39,6 +40,12 @@ record Declarations(FamilyMember member, Family family) {
                 .filter(link -> family.isDetached(side) && !family.isDetached(origin))
                 .map(link -> declare(family, new Declaration(side, Item.RESTORED, "", nowMillis, link.stamp(), "")))
                 .orElse(family);
+    }
+
+    /** Returns the family with the record that a standby of this shard's own cluster has taken its place. */
+    Family replacedBy(LogHistory successor, long nowMillis) {
+        String group = successor.lives().get(successor.life() - 1).group().toString();
+        return declare(family, new Declaration(member.side(), Item.REPLACED, group, nowMillis, successor.life(), ""));
     }
 
     /** @param wanted with the wall clock as its stamp */
@@ -135,7 +142,7 @@ record Declarations(FamilyMember member, Family family) {
         return notes;
     }
 
-    String describeUnfed(Link link) {
+    static String describeUnfed(Link link) {
         return link.standby() + " at " + String.join(",", link.attachment().addresses())
                 + (link.attachment().awaited() ? " was a synchronous standby" : " was a standby")
                 + " of this log, may have writes that this shard lacks, and receives nothing now";
@@ -176,9 +183,15 @@ record Declarations(FamilyMember member, Family family) {
                         family.historyOf(
                                 link.attachment().primary(), link.attachment().generation())))
                 .filter(link -> receivers.stream().noneMatch(target -> reaches(target, link.standby())))
-                .filter(link -> family.declared(member.side(), Item.GIVEN_UP, slotNameOf(link.standby()))
-                        .filter(givenUp -> givenUp.value() >= link.stamp())
-                        .isEmpty());
+                .filter(link -> !isGivenUp(link));
+    }
+
+    /** The halves of a split report the same standby, so the word to either counts. */
+    private boolean isGivenUp(Link link) {
+        return family.declarations().stream()
+                .filter(found -> found.item() == Item.GIVEN_UP
+                        && found.side().cluster().equals(member.side().cluster()))
+                .anyMatch(found -> found.subject().equals(slotNameOf(link.standby())) && found.value() >= link.stamp());
     }
 
     private boolean isPrimaryOrSplit() {

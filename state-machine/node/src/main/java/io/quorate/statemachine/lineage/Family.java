@@ -296,12 +296,50 @@ public record Family(
                 .isPresent();
     }
 
+    /** Returns what the side has declared of the standbys in its own cluster that replaced it, unless it has had another role since. */
+    private Stream<Declaration> replacementsOf(Side side) {
+        long since = Math.max(
+                promotionOf(side).map(Promotion::stamp).orElse(0L),
+                linkOf(side).map(Link::stamp).orElse(0L));
+        return declarations.stream()
+                .filter(found -> found.item() == Declaration.Item.REPLACED
+                        && found.side().equals(side)
+                        && found.stamp() > since);
+    }
+
+    /** Returns true if a standby of the side's own cluster has taken its place. */
+    boolean isReplaced(Side side) {
+        return replacementsOf(side).findAny().isPresent();
+    }
+
+    /** Returns true if a log descends from a half of the side's shard, or from a standby that replaced it in its own cluster. */
+    boolean isHeirOf(Side side, LogHistory history) {
+        return isHalfOf(side, history)
+                || replacementsOf(side)
+                        .anyMatch(found -> found.value() > 0
+                                && found.value() <= history.life()
+                                && history.lives()
+                                        .get((int) found.value() - 1)
+                                        .group()
+                                        .toString()
+                                        .equals(found.subject()));
+    }
+
+    Optional<Side> predecessorOf(LogHistory history) {
+        return sites.stream()
+                .map(Site::side)
+                .filter(side -> isHeirOf(side, history))
+                .findFirst();
+    }
+
     /** Returns true if the other side may take writes beside this one, and no rule would fence either. */
     boolean mustWatch(Side own, Side other) {
         if (areSeparate(historyOf(own), historyOf(other))) {
             return false;
         }
         return areUnlinked(own, other)
+                || isReplaced(own)
+                || isReplaced(other)
                 || Stream.of(own, other).flatMap(side -> splitOf(side).stream()).anyMatch(split -> promotions.stream()
                         .anyMatch(rival -> !rival.equals(split) && rival.stamp >= split.stamp));
     }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.lineage.Family.Link;
 import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -54,25 +55,62 @@ record FamilyFindings(FamilyMember member, Family family) {
 
     /** Reports another side that takes writes, as this one or its halves do. */
     static ClusterFinding ofWritableSide(Family family, Side own, Side other, String address) {
-        String cause = family.isSplit(own) || family.isSplit(other)
-                ? " also takes writes, because nothing fences the halves of a split; run 'quorate standby demote' for the shard"
-                        + " or the halves at the outdated side"
-                : " also takes writes, because one of the two was restored while the other was unreachable; run"
-                        + " 'quorate standby demote " + own.shard() + "' at the outdated one";
+        String cause;
+        if (family.isSplit(own) || family.isSplit(other)) {
+            cause =
+                    "nothing fences the halves of a split; run 'quorate standby demote' for the shard or the halves at the outdated side";
+        } else if (family.isReplaced(own) || family.isReplaced(other)) {
+            cause =
+                    "nothing fences a standby that was promoted in its primary's own cluster; run 'quorate standby demote' for the outdated shard";
+        } else {
+            cause = "one of the two was restored while the other was unreachable; run 'quorate standby demote "
+                    + own.shard() + "' at the outdated one";
+        }
         return new ClusterFinding(
-                Code.TWO_SIDES, "", own.shard().value(), other + " at " + address + cause, List.of(NextAction.INSPECT));
+                Code.TWO_SIDES,
+                "",
+                own.shard().value(),
+                other + " at " + address + " also takes writes, because " + cause,
+                List.of(NextAction.INSPECT));
     }
 
     /** @param receivers where this primary's slots ship to */
     List<ClusterFinding> ofStandbys(List<ShipTarget> receivers) {
         Declarations declared = new Declarations(member, family);
         return Stream.concat(
-                        declared.unfedStandbys(receivers).stream().map(link -> ofUnfed(link, declared)),
+                        declared.unfedStandbys(receivers).stream()
+                                .map(link -> ofUnfed(link, member.splitAfter().isPresent())),
                         declared.unconfirmedDetachments(receivers).stream().map(this::ofDetachment))
                 .toList();
     }
 
-    private ClusterFinding ofUnfed(Link link, Declarations declared) {
+    /** Reports the standbys that a primary's predecessors in its own cluster have left behind. A split shard does that until its removal. */
+    static List<ClusterFinding> ofPredecessors(Neighbors neighbors, List<ShipTarget> receivers) {
+        FamilyMember member = neighbors.member();
+        List<ClusterFinding> findings = new ArrayList<>();
+        for (ShardId shard : neighbors.predecessors()) {
+            Family family = neighbors.families().get(shard);
+            Side side = new Side(member.side().cluster(), shard);
+            if (family.isSplit(side)
+                    && family.presenceOf(side)
+                            .filter(Family.Presence::isRemoved)
+                            .isEmpty()) {
+                continue;
+            }
+            boolean split = family.predecessorOf(member.history())
+                    .filter(family::isSplit)
+                    .isPresent();
+            new Declarations(member, family)
+                    .unfedStandbys(receivers).stream()
+                            .filter(link ->
+                                    neighbors.own().linkOf(link.standby()).isEmpty())
+                            .forEach(link -> findings.add(new FamilyFindings(member, family).ofUnfed(link, split)));
+        }
+        return findings.stream().distinct().toList();
+    }
+
+    /** @param split whether the standby is that of a split shard, to which the halves cannot ship */
+    private ClusterFinding ofUnfed(Link link, boolean split) {
         String slot = Declarations.slotNameOf(link.standby());
         List<String> attach = new ArrayList<>(List.of("standby", "attach", shard()));
         attach.add(String.join(",", link.attachment().addresses()));
@@ -81,13 +119,11 @@ record FamilyFindings(FamilyMember member, Family family) {
             attach.add("--wait");
         }
         NextAction giveUp = NextAction.giveUp("standby", "detach", shard(), "--name", slot);
-        // The halves of a split cannot ship to the standby of the whole.
-        boolean split = member.splitAfter().isPresent();
         return new ClusterFinding(
                 Code.STANDBY_STOPPED,
                 "",
                 shard(),
-                "shard " + shard() + ": " + declared.describeUnfed(link) + "; "
+                "shard " + shard() + ": " + Declarations.describeUnfed(link) + "; "
                         + (split ? "give each half a standby, and" : "attach it, or")
                         + " give it up with 'quorate standby detach " + shard() + " --name " + slot + "'",
                 split

@@ -14,7 +14,7 @@ record FamilyNote(Side from, UUID root, Family family, Optional<Family.Attachmen
     /**
      * The receiver's cluster, how its node serves the log now, and all that it knows of the family.
      *
-     * @param halves whether the shard was split, and the node has a half that takes writes
+     * @param halves whether the shard was split or replaced within its cluster, and the node has a successor that takes writes
      */
     record Answer(
             ClusterId cluster,

@@ -57,7 +57,8 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
 
     /**
      * The question tells the receiver nothing. One that refuses it keeps no lineage, so its history decides. Nor is there a family within one
-     * cluster, where a receiver is a copy if it left this log before its slot's position.
+     * cluster, where a receiver is a copy if it left this log before its slot's position. Any other replaces this shard, which is recorded for
+     * the standbys in other clusters.
      */
     @Override
     public boolean mayBeCopy(
@@ -68,7 +69,13 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
                 LineageStore.print(new FamilyNote(member.side(), key.root(), Family.EMPTY, Optional.empty())));
         Optional<FamilyNote.Answer> answer = PartnerCalls.answerIn(reply);
         if (answer.filter(it -> it.cluster().equals(cluster)).isPresent()) {
-            return member.history().branchPoint(receiver).compareTo(slotPosition) < 0;
+            boolean copy = member.history().branchPoint(receiver).compareTo(slotPosition) < 0;
+            if (!copy && store.has(key)) {
+                store.update(key, family -> new Declarations(member, family)
+                        .replacedBy(receiver, System.currentTimeMillis()));
+                store.flush();
+            }
+            return copy;
         }
         return member.mayBeCopy(
                 store.get(key).merge(answer.map(FamilyNote.Answer::family).orElse(Family.EMPTY)),
@@ -114,7 +121,7 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
                     .join();
         }
         return store.flush() || note.attachment().isPresent()
-                ? answer(new FamilyNote.Answer(cluster, local.roleOf(key), store.get(key), local.servesHalfOf(key)))
+                ? answer(new FamilyNote.Answer(cluster, local.roleOf(key), store.get(key), local.servesHeirOf(key)))
                 : ShipAnswer.refused(
                         RejectReason.UNAVAILABLE,
                         "the node is stopping, or cannot write its file " + LineageStore.FILE);

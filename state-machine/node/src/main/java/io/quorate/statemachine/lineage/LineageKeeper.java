@@ -71,6 +71,7 @@ public final class LineageKeeper implements AutoCloseable {
     private final LineageSpread spread;
     private final PartnerCalls partners;
     private final FamilyNotes notes;
+    private final LineageReports reports;
     private final ExecutorService threads;
     private final Map<ShardId, Verdict> verdicts = new ConcurrentHashMap<>();
 
@@ -94,6 +95,7 @@ public final class LineageKeeper implements AutoCloseable {
         this.local = new LocalFamilies(cluster, self.address(), host, store);
         this.partners = new PartnerCalls(cluster, store, connect, threads);
         this.notes = new FamilyNotes(cluster, store, local);
+        this.reports = new LineageReports(store, local, partners);
         PeerTransport transport = host.transportOf(LineageSpread.PROTOCOL);
         this.spread = new LineageSpread(
                 store,
@@ -229,8 +231,12 @@ public final class LineageKeeper implements AutoCloseable {
         }
         recordLosses(replica);
         exchange(key.get(), false);
-        return new Declarations(LocalFamilies.memberOf(replica), store.get(key.get()))
-                .notCarriedOver(DeclaredVoters.among(replica.status().peers()), LocalFamilies.receiversOf(replica));
+        List<String> notes = new ArrayList<>(new Declarations(LocalFamilies.memberOf(replica), store.get(key.get()))
+                .notCarriedOver(DeclaredVoters.among(replica.status().peers()), LocalFamilies.receiversOf(replica)));
+        promotedNeighborOf(replica)
+                .ifPresent(other ->
+                        notes.add("shard " + other + " was promoted in place of the same primary, and is not fenced"));
+        return notes;
     }
 
     /** Returns why a standby must not be promoted: its successor was split, and a half answers that it takes writes. Blocking. */
@@ -267,12 +273,10 @@ public final class LineageKeeper implements AutoCloseable {
 
     /** Ends the finding about a standby that has no slot here, and returns whether one has this name. Blocking. */
     public boolean giveUp(HostedShard replica, String name) {
-        FamilyMember own = LocalFamilies.memberOf(replica);
-        if (new Declarations(own, familyOf(own)).linkNamed(name).isEmpty()) {
+        if (replica.ordering() != Ordering.TOTAL || !reports.giveUp(replica, name)) {
             return false;
         }
-        update(replica, (member, family) -> new Declarations(member, family)
-                .givingUp(name, System.currentTimeMillis()));
+        store.flush();
         await(spread.exchange(false), WAIT_MILLIS);
         return true;
     }
@@ -338,23 +342,17 @@ public final class LineageKeeper implements AutoCloseable {
 
     /** Returns the findings of the families of this node's shards. */
     public List<ClusterFinding> findings() {
-        List<ClusterFinding> findings = new ArrayList<>();
-        for (FamilyKey key : store.keys()) {
-            Family family = store.get(key);
-            boolean writable = local.roleOf(key) == ShardRole.PRIMARY;
-            Map<Side, String> rivals = writable || local.servesHalfOf(key) ? partners.writableSides(key) : Map.of();
-            rivals.forEach((side, address) ->
-                    findings.add(FamilyFindings.ofWritableSide(family, local.sideOf(key), side, address)));
-            local.led(key).ifPresent(replica -> {
-                FamilyFindings own = new FamilyFindings(LocalFamilies.memberOf(replica), family);
-                own.ofRestore().or(own::ofIdleStandby).ifPresent(findings::add);
-                // The standbys may be those of a rival.
-                if ((writable || family.isSplit(local.sideOf(key))) && rivals.isEmpty()) {
-                    findings.addAll(own.ofStandbys(LocalFamilies.receiversOf(replica)));
-                }
-            });
-        }
-        return findings;
+        return reports.findings();
+    }
+
+    /** Returns the other standby in this cluster that has taken the place of a standby's primary. */
+    public Optional<ShardId> promotedNeighborOf(HostedShard standby) {
+        return reports.neighborsOf(standby).promoted();
+    }
+
+    /** Returns true if a standby must leave an automatic promotion to another one in this cluster. */
+    public boolean mustYield(HostedShard standby) {
+        return reports.neighborsOf(standby).mustYield();
     }
 
     /** Returns whether this is a standby that a primary in another cluster has attached, and not detached since. */

@@ -83,6 +83,13 @@ final class LocalFamilies {
         return replica(key).filter(replica -> replica.status().leads());
     }
 
+    List<HostedShard> allLed() {
+        return host.all().stream()
+                .flatMap(any -> replica(any.descriptor().shard()).stream())
+                .filter(replica -> replica.status().leads())
+                .toList();
+    }
+
     /** Returns the families whose partners this node calls. The metadata's nodes call for all, including those of removed shards. */
     List<FamilyKey> served() {
         boolean all = host.find(ShardId.METADATA).isPresent();
@@ -103,14 +110,14 @@ final class LocalFamilies {
                 .orElse(ShardRole.NONE);
     }
 
-    /** Returns true if a shard was split, and this node has a half of it that takes writes. */
-    boolean servesHalfOf(FamilyKey key) {
+    /** Returns true if a shard was split or replaced within the cluster, and this node has a successor of it that takes writes. */
+    boolean servesHeirOf(FamilyKey key) {
         Family family = store.get(key);
-        return family.isSplit(sideOf(key))
+        return (family.isSplit(sideOf(key)) || family.isReplaced(sideOf(key)))
                 && host.all().stream()
                         .flatMap(any -> replica(any.descriptor().shard()).stream())
                         .map(LocalFamilies::memberOf)
-                        .anyMatch(half -> !half.standby() && family.isHalfOf(sideOf(key), half.history()));
+                        .anyMatch(heir -> !heir.standby() && family.isHeirOf(sideOf(key), heir.history()));
     }
 
     /** Returns where a shard's slots ship its log to. */

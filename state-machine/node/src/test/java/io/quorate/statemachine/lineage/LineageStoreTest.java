@@ -95,6 +95,14 @@ class LineageStoreTest {
                 .isEqualTo(declared);
         assertThat(Stream.of(Declaration.Item.values()).map(Enum::name))
                 .contains(
-                        "VOTERS", "FILES", "LOSSES", "RECOVERED_STANDBY", "RESTORED", "SPLIT", "REPORTED", "GIVEN_UP");
+                        "VOTERS",
+                        "FILES",
+                        "LOSSES",
+                        "RECOVERED_STANDBY",
+                        "RESTORED",
+                        "SPLIT",
+                        "REPORTED",
+                        "GIVEN_UP",
+                        "REPLACED");
     }
 }

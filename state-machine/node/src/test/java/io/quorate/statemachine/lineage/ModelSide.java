@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** A shard name in a cluster of its own, which acts on its family as a node does. All sides share one clock, which may stand still. */
+/** A shard name in a cluster, which acts on its family as a node does. All sides share one clock, which may stand still. */
 final class ModelSide {
     final Side side;
     Family family = Family.EMPTY;
@@ -30,7 +30,11 @@ final class ModelSide {
     private final AtomicLong clock;
 
     ModelSide(int number, boolean standby, AtomicLong clock) {
-        this.side = new Side(new ClusterId(new UUID(0, number)), new ShardId("s"));
+        this(number, "s", standby, clock);
+    }
+
+    ModelSide(int cluster, String shard, boolean standby, AtomicLong clock) {
+        this.side = new Side(new ClusterId(new UUID(0, cluster)), new ShardId(shard));
         this.standby = standby;
         this.clock = clock;
         if (!standby) {
@@ -70,7 +74,7 @@ final class ModelSide {
     }
 
     private String slot() {
-        return side.cluster().toString();
+        return side.toString();
     }
 
     void detach(ModelSide follower) {

@@ -40,6 +40,15 @@ public final class ProtectionLapses {
     public static final AdminOperation<EndedArchive, Noted> NOTE =
             AdminOperation.change("archive.ended", EndedArchive.class, Noted.class);
 
+    public static final AdminOperation<EndedQuery, Places> ENDED =
+            AdminOperation.read("archive.findEnded", EndedQuery.class, Places.class, AdminOperation.Access.OPERATOR);
+
+    /** @param noted whether to read the metadata's note, instead of asking the node's replica about the archive of its former primary */
+    public record EndedQuery(ShardId shard, boolean noted) {}
+
+    /** The locations of the archives that a shard had, and that nobody has replaced or stopped. */
+    public record Places(List<String> places) {}
+
     /**
      * @param place where the shard was archived; empty to withdraw the note
      * @param restored whether the archive ended because the shard was restored from a backup
@@ -95,6 +104,7 @@ public final class ProtectionLapses {
 
     public void addTo(NodeOperations operations) {
         operations.serve(NOTE, this::note);
+        operations.serve(ENDED, this::findEnded);
         new UnrepairedChunks(node).addTo(operations);
         operations.serve(
                 HandOverOps.PLAN,
@@ -121,6 +131,20 @@ public final class ProtectionLapses {
 
     private Noted note(EndedArchive note) {
         return new Noted(ended.set(note.shard(), note.place().isEmpty() ? Optional.empty() : Optional.of(note)));
+    }
+
+    private Places findEnded(EndedQuery query) {
+        Optional<String> place = query.noted()
+                ? ended.get(query.shard().value()).map(EndedArchive::place)
+                : node.host()
+                        .flatMap(host -> host.find(query.shard()))
+                        .filter(shard -> shard.ordering() == Ordering.TOTAL)
+                        .orElseThrow(() -> new AdminException(
+                                AdminError.NOT_LEADER, "this node has no log of shard " + query.shard()))
+                        .shipping()
+                        .endedArchive()
+                        .map(target -> ArchiveTarget.parse(target).place());
+        return new Places(place.stream().toList());
     }
 
     private List<Lapse> find() {
@@ -227,7 +251,10 @@ public final class ProtectionLapses {
         ShardId id = standby.descriptor().shard();
         Optional<Duration> silence = standby.shipping().silence();
         if (standby.shipping().primary().isPresent()) {
-            return ReceiverHealth.problemOfStandby(silence).map(why -> StandbyLapses.ofSilence(id, why));
+            return ReceiverHealth.problemOfStandby(silence).map(why -> node.lineage()
+                    .flatMap(lineage -> lineage.promotedNeighborOf(standby))
+                    .map(successor -> StandbyLapses.ofBypassed(id, successor))
+                    .orElseGet(() -> StandbyLapses.ofSilence(id, why)));
         }
         return node.lineage()
                 .filter(lineage -> silence.isEmpty() && lineage.isAttached(standby))

@@ -44,6 +44,19 @@ final class StandbyLapses {
                 id, "standby", why, List.of(WAIT, NextAction.INSPECT, giveUp("standby", "promote", id.value())));
     }
 
+    /** Reports a standby whose primary another shard of its cluster has replaced. A promotion would make both writable. */
+    static Lapse ofBypassed(ShardId id, ShardId successor) {
+        return new Lapse(
+                id,
+                "standby",
+                "shard " + successor
+                        + " has taken the place of its primary, and may lack writes that this standby has; attach it there,"
+                        + " or remove it",
+                List.of(
+                        NextAction.INSPECT,
+                        run("standby", "attach", successor.value(), "{standby}", "--as", id.value())));
+    }
+
     /** Reports a primary that a standby has replaced, and that does not follow it. */
     static Lapse ofFormerPrimary(ShardId id, ShardGuard guard, Optional<LineageKeeper.Successor> known) {
         if (known.filter(LineageKeeper.Successor::split).isPresent()) {

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,6 +51,7 @@ public final class StandbyTakeover implements AutoCloseable {
     private volatile boolean closed;
     private volatile Consumer<HostedShard> promoted = shard -> {};
     private volatile Consumer<HostedShard> askPrimary = shard -> {};
+    private volatile Predicate<HostedShard> mustYield = shard -> false;
     /** Groups that are being promoted, or were in vain a moment ago. */
     private final Set<UUID> tried = ConcurrentHashMap.newKeySet();
 
@@ -81,6 +83,7 @@ public final class StandbyTakeover implements AutoCloseable {
         NodeExecutors threads = host.executors();
         promoted = shard -> threads.workers().execute(() -> lineage.promotedItself(shard));
         askPrimary = lineage::askBeforeTakeover;
+        mustYield = lineage::mustYield;
         String name = "the look after silent primaries";
         PeriodicWork.handOff(
                 threads.scheduler(),
@@ -98,6 +101,7 @@ public final class StandbyTakeover implements AutoCloseable {
             }
             Optional<Duration> silence = shard.shipping().silence();
             if (isDue(shard.shipping().standing(), silence)
+                    && !mustYield.test(shard)
                     && tried.add(shard.descriptor().groupId())) {
                 promote(shard, silence.orElseThrow(), losses);
                 idleSinceNanos = nanoTime.getAsLong();
@@ -157,7 +161,7 @@ public final class StandbyTakeover implements AutoCloseable {
         }
         askPrimary.accept(shard);
         // Both can take seconds, in which the primary may have returned.
-        if (!isDue(shard.shipping().standing(), shard.shipping().silence())) {
+        if (!isDue(shard.shipping().standing(), shard.shipping().silence()) || mustYield.test(shard)) {
             if (shard.shipping().standing().standby()) {
                 losses.withdraw(loss.id());
             }
