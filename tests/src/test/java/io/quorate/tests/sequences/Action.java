@@ -35,6 +35,7 @@ record Action(
                         ClusterActions.ALL,
                         RebalanceActions.ALL,
                         StandbyActions.ALL,
+                        SiteLossActions.ALL,
                         HandOverActions.ALL,
                         StateActions.ALL,
                         BackupActions.ALL)

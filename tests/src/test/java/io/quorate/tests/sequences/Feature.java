@@ -37,6 +37,8 @@ enum Feature {
             "standby / promote? rejoin?",
             "standby / drill-standby? switchover?",
             "standby / abort-switchover? switchover?",
+            "standby / promote? lose-site?",
+            "standby / switchover? lose-site?",
             "standby / lose-primary? replace? start-all? rejoin?"),
     ARBITER(60, "standby? arbiter /", "standby? arbiter / promote? rejoin?", "standby? arbiter / switchover?"),
     ARCHIVE(25, "archive / restore?"),

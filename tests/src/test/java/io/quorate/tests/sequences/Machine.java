@@ -167,6 +167,13 @@ final class Machine {
         }
     }
 
+    /** Makes a stopped machine, whose disk is gone, one that was never started. */
+    void forget() {
+        status = MissingNode.getInstance();
+        damaged = false;
+        refusesToStart = false;
+    }
+
     /** Restarts a node that asks for it, as {@code quorate node} does. */
     void refresh() {
         if (server.filter(running -> NodeModules.awaitsRestart(running.node())).isPresent()) {

@@ -52,6 +52,13 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void aSiteIsLostInEachRoleAndRebuiltAtItsAddresses() {
+        check(
+                "lost-site",
+                "init 1 1; create s raft a1; standby s; lose-site s; promote s; lose-site s; arbiter s; switchover s; lose-site s");
+    }
+
+    @Test
     void aPrimaryIsFencedByAStandbyThatHasMovedToANewNode() {
         check(
                 "moved-standby",

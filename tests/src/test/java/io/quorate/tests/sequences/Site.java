@@ -64,6 +64,18 @@ final class Site {
         return !firstSeeds.isEmpty();
     }
 
+    /** Forgets a cluster that is lost, so that the machines can form another. */
+    void forget() {
+        firstSeeds.clear();
+        givenUp.clear();
+        declaredLost.clear();
+        declaredVoters.clear();
+        placements.clear();
+        registered.clear();
+        cluster = Optional.empty();
+        failsOver = false;
+    }
+
     Stream<Machine> up() {
         return machines.stream().filter(Machine::isUp);
     }
