@@ -106,7 +106,9 @@ final class BackupRestore {
         }
         List<RestoredShard> shards = new ArrayList<>();
         for (SavedShard saved : chosen) {
-            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report, replacesOriginal(chosen));
+            RestoredProtection protection =
+                    new RestoredProtection(admin, saved, report, replacesOriginal(chosen), scope.independent());
+            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report, protection);
             if (shard.plan(
                     Optional.ofNullable(existing.get(saved.name())),
                     Optional.ofNullable(marks.get(saved.name())),

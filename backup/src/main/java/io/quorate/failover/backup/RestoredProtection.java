@@ -4,10 +4,12 @@ import io.quorate.failover.backup.BackupManifest.Protection;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -18,8 +20,10 @@ import java.util.Optional;
  * Makes the status report what a restored shard lacks of its original. The lineage does that for standbys. Each step may be repeated.
  *
  * @param replacesOriginal false for a copy that is made for a test, of which only the restore's warnings tell
+ * @param independent whether the operator has asked for a copy that has no tie to its original
  */
-record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport report, boolean replacesOriginal) {
+record RestoredProtection(
+        ClusterAdmin admin, SavedShard saved, BackupReport report, boolean replacesOriginal, boolean independent) {
     private Protection original() {
         return saved.protection().orElse(Protection.NONE);
     }
@@ -39,6 +43,25 @@ record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport rep
                                 Optional.empty(),
                                 loss.message(),
                                 loss.timeMillis()));
+            }
+        }
+    }
+
+    /** Keeps a promotion or a split of an independent copy from stopping its original. */
+    void separateFrom(ClusterId origin) {
+        if (!independent
+                || saved.state().isEmpty()
+                || saved.descriptor().consensus().isMultiMaster()
+                || admin.cluster().equals(Optional.of(origin))) {
+            return;
+        }
+        ClusterCalls calls = NodeModules.calls(admin);
+        try {
+            calls.onLeader(saved.name(), LineageOperations.SEPARATE, new LogOps.Of(saved.name()), calls.deadline());
+        } catch (AdminException e) {
+            // Release 0.4 only leaves the lineage out.
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
             }
         }
     }

@@ -62,8 +62,8 @@ final class RestoredShard {
             SavedShard saved,
             RestoreTarget target,
             BackupReport report,
-            boolean replacesOriginal) {
-        this.protection = new RestoredProtection(admin, saved, report, replacesOriginal);
+            RestoredProtection protection) {
+        this.protection = protection;
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
@@ -213,6 +213,7 @@ final class RestoredShard {
         }
         report.progress("starting shard " + name);
         awaitMembers();
+        protection.separateFrom(backup.manifest().cluster());
         protection.carryLosses(backup.manifest().cluster());
         if (withFiles && !saved.files().isEmpty()) {
             reportMissingFiles();

@@ -285,6 +285,8 @@ final class SiteCommands {
                 || !site.reaches(saved.origin())
                 || !saved.origin().isPrimary()) {
             site.lineage.adopt(saved.family(), saved.origin().lineage);
+        } else {
+            site.lineage.separate();
         }
         ModelShard shard = site.cluster.create(SHARD, true);
         shard.follow(saved.content(), Integer.MAX_VALUE / 2);

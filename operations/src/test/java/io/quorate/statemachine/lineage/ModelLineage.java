@@ -69,6 +69,11 @@ public final class ModelLineage {
         family = Declarations.withRestore(family, side, origin.side, clock.getAsLong());
     }
 
+    /** Records the restore of an independent copy. */
+    public void separate() {
+        family = Declarations.withRestoredCopy(family, side, address, clock.getAsLong());
+    }
+
     public boolean takesPart() {
         return !isEmpty() && !family.isDetached(side);
     }

@@ -50,13 +50,14 @@ final class SuccessorCheck {
      * Returns why there is no proof, or nothing if there is one.
      *
      * @param successor where it is, if that is known apart from the slots
+     * @param split whether it was split. A slot may then lead to the standby of a half, which has the log but only some of its keys
      */
-    Optional<String> objection(Optional<ShipTarget> successor, ThreadOwner threads) {
+    Optional<String> objection(Optional<ShipTarget> successor, boolean split, ThreadOwner threads) {
         ExecutorService pool = threads.cachedPool("ask-successor", Stop.INTERRUPT);
         try {
             CompletionService<Optional<String>> answers = new ExecutorCompletionService<>(pool);
             List<Future<Optional<String>>> asked = new ArrayList<>();
-            for (ShipTarget target : targets(successor)) {
+            for (ShipTarget target : split ? successor.stream().toList() : targets(successor)) {
                 target.addresses().forEach(address -> asked.add(answers.submit(() -> objectionAt(target, address))));
             }
             return asked.isEmpty()

@@ -42,6 +42,14 @@ record Declarations(FamilyMember member, Family family) {
                 .orElse(family);
     }
 
+    /** Returns a family that a side has left, as a detached standby does, because it restores an independent copy. */
+    static Family withRestoredCopy(Family family, Side side, String address, long nowMillis) {
+        Family.Attachment none = new Family.Attachment(side, 1, "", List.of(address));
+        return family.isRestoredCopy(side)
+                ? family
+                : family.with(new Link(side, family.nextStamp(nowMillis), none, Stage.DETACHED));
+    }
+
     /** Returns the family with the record that a standby of this shard's own cluster has taken its place. */
     Family replacedBy(LogHistory successor, long nowMillis) {
         String group = successor.lives().get(successor.life() - 1).group().toString();
@@ -68,6 +76,7 @@ record Declarations(FamilyMember member, Family family) {
     private Optional<Link> linkToPredecessor() {
         return family.linkOf(member.side())
                 .or(() -> family.links().stream()
+                        .filter(link -> !link.attachment().slot().isEmpty())
                         .max(Comparator.comparingLong(Link::stamp))
                         .filter(link -> !link.attachment().primary().equals(member.side())))
                 .filter(link -> !member.standby() && !family.isDetached(member.side()))

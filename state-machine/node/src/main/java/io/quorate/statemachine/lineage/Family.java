@@ -379,6 +379,11 @@ public record Family(
                 .isPresent();
     }
 
+    /** Returns true if the side has left the family by restoring an independent copy. Such a link names no slot. */
+    boolean isRestoredCopy(Side side) {
+        return isDetached(side) && linkOf(side).orElseThrow().attachment.slot.isEmpty();
+    }
+
     /** Returns the sides in other clusters that this one must keep informed. */
     List<Side> partnersOf(Side side) {
         return siteOf(side).isEmpty() || isDetached(side)
@@ -421,10 +426,11 @@ public record Family(
                 .toList();
     }
 
-    /** Returns true if only one of two logs descends from an independent copy. */
+    /** Returns true if only one of two logs descends from an independent copy, or if they are {@link Branches} of one cluster. */
     boolean areSeparate(LogHistory one, LogHistory other) {
         return copies.stream()
-                .filter(copy -> Timelines.begins(one, copy) != Timelines.begins(other, copy))
-                .anyMatch(copy -> promotions.stream().noneMatch(promotion -> promotion.history.equals(copy)));
+                        .filter(copy -> Timelines.begins(one, copy) != Timelines.begins(other, copy))
+                        .anyMatch(copy -> promotions.stream().noneMatch(promotion -> promotion.history.equals(copy)))
+                || Branches.areSiblings(this, one, other);
     }
 }

@@ -56,7 +56,7 @@ record FamilyFindings(FamilyMember member, Family family) {
     /** Reports another side that takes writes, as this one or its halves do. */
     static ClusterFinding ofWritableSide(Family family, Side own, Side other, String address) {
         String cause;
-        if (family.isSplit(own) || family.isSplit(other)) {
+        if (family.sites().stream().map(Family.Site::side).anyMatch(family::isSplit)) {
             cause =
                     "nothing fences the halves of a split; run 'quorate standby demote' for the shard or the halves at the outdated side";
         } else if (family.isReplaced(own) || family.isReplaced(other)) {

@@ -43,6 +43,7 @@ record FamilyMember(
     Family recordIn(Family family, long nowMillis) {
         Family next = withSplit(withPresence(withRecovery(family, nowMillis), isHeld(family), nowMillis));
         return unrecordedPromotion(family)
+                .or(() -> unrecordedCopy(family))
                 .map(promoted -> family.isDetached(side()) ? next.withCopy(promoted) : takeOver(next, nowMillis))
                 .orElse(next);
     }
@@ -88,12 +89,15 @@ record FamilyMember(
     /** The standby of a copy may be promoted before it has reached the copy's timeline, and must not replace the original either. */
     private boolean leftCopyEarly(Family family, LogHistory promoted) {
         return family.linkOf(side())
-                .map(link -> family.historyOf(
-                        link.attachment().primary(), link.attachment().generation()))
+                .map(link -> historyOfPrimary(family, link))
                 .filter(primary -> family.copies().stream()
                         .anyMatch(copy -> Timelines.begins(primary, copy) && !Timelines.begins(promoted, copy)))
                 .filter(primary -> family.areSeparate(primary, promoted))
                 .isPresent();
+    }
+
+    private static LogHistory historyOfPrimary(Family family, Link link) {
+        return family.historyOf(link.attachment().primary(), link.attachment().generation());
     }
 
     private Optional<LogHistory> lastPromotion(Family family) {
@@ -122,6 +126,14 @@ record FamilyMember(
                 .filter(promoted -> family.promotions().stream()
                         .noneMatch(
                                 known -> known.side().equals(side()) && Timelines.begins(known.history(), promoted)));
+    }
+
+    /** Returns the history of an independent copy that a restore has just opened. */
+    private Optional<LogHistory> unrecordedCopy(Family family) {
+        return Optional.of(history)
+                .filter(own -> !standby && own.life() > 1 && family.isRestoredCopy(side()))
+                .filter(own -> own.lives().get(own.life() - 1).besides()
+                        && !family.copies().contains(own));
     }
 
     Family withPresence(Family family, boolean held, long nowMillis) {
@@ -185,11 +197,12 @@ record FamilyMember(
 
     /** Returns the promotion in another cluster that forbids this shard to take writes. */
     Optional<Promotion> successor(Family family) {
-        if (unrecordedPromotion(family).isPresent()) {
-            return Optional.empty(); // Its stamp will be above all that are known.
+        if (unrecordedPromotion(family).isPresent() || family.isRestoredCopy(side())) {
+            return Optional
+                    .empty(); // A promotion's stamp will be above all that are known, and a copy has no successor.
         }
         List<Promotion> around = family.promotionsAround(history).stream()
-                .filter(promotion -> isRival(promotion) || isOwn(promotion))
+                .filter(promotion -> isOwn(promotion) || isRival(promotion) && !isOfForeignHalf(family, promotion))
                 .toList();
         return around.stream().max(Promotion.ORDER).filter(this::isRival).or(() -> around.stream()
                 .filter(promotion -> !standby && isRival(promotion) && history.isContinuedBy(promotion.history()))
@@ -216,6 +229,15 @@ record FamilyMember(
                 .anyMatch(couldHoldIt.and(it -> !it.equals(side())));
     }
 
+    /** A half has only some of the keys, so the successor of a log from before a split is the split itself. */
+    private boolean isOfForeignHalf(Family family, Promotion promotion) {
+        return family.promotions().stream()
+                .filter(split -> history.sharedWith(promotion.history())
+                        < split.history().life())
+                .anyMatch(split ->
+                        Branches.areSiblings(family, split.history(), promotion.history()) && isSplit(family, split));
+    }
+
     private boolean isOwn(Promotion promotion) {
         return promotion.side().equals(side()) || Timelines.begins(history, promotion.history());
     }
@@ -226,6 +248,9 @@ record FamilyMember(
 
     /** Returns why this restored shard must not take writes without an operator's word. */
     Optional<String> restoreObstacle(Family family) {
+        if (family.isRestoredCopy(side())) {
+            return Optional.empty();
+        }
         Optional<Side> primary =
                 family.promotionsAround(history).stream().max(Promotion.ORDER).map(Promotion::side);
         return successor(family)
@@ -248,6 +273,8 @@ record FamilyMember(
                                         >= link.attachment().generation())
                                 .isPresent()
                         || family.promotionsAround(history).stream()
+                                .filter(promotion -> !Branches.areSiblings(
+                                        family, historyOfPrimary(family, link), promotion.history()))
                                 .anyMatch(promotion -> (promotion.stamp() > link.stamp()
                                                 || isLastAndSplit(family, promotion))
                                         && isRival(promotion)

@@ -37,6 +37,7 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -247,8 +248,13 @@ public final class LineageKeeper implements AutoCloseable {
             return Optional.empty();
         }
         Side side = split.get().side();
-        List<PartnerCalls.Target> targets = split.get().target().addresses().stream()
-                .map(address -> new PartnerCalls.Target(member.key().orElseThrow(), side, address))
+        FamilyKey key = member.key().orElseThrow();
+        Family family = store.get(key);
+        // The halves may have been restored in another cluster.
+        List<PartnerCalls.Target> targets = Stream.concat(Stream.of(side), family.partnersOf(member.side()).stream())
+                .distinct()
+                .flatMap(other ->
+                        family.addressesOf(other).stream().map(address -> new PartnerCalls.Target(key, other, address)))
                 .toList();
         AtomicBoolean halves = new AtomicBoolean();
         await(partners.probe(targets, (target, answer) -> halves.compareAndSet(false, answer.halves())), WAIT_MILLIS);
@@ -414,8 +420,8 @@ public final class LineageKeeper implements AutoCloseable {
                 PROBE_MILLIS);
         for (SavedFamily item : saved) {
             ShardRole now = roles.get(item.key());
+            FamilyKey key = item.key();
             if (now == null || now.compareTo(item.role()) < 0) {
-                FamilyKey key = item.key();
                 store.update(
                         key,
                         known -> Declarations.withRestore(
@@ -423,8 +429,17 @@ public final class LineageKeeper implements AutoCloseable {
                                 local.sideOf(key),
                                 new Side(origin, key.shard()),
                                 System.currentTimeMillis()));
+            } else if (item.role() != ShardRole.NONE) {
+                local.markCopy(key);
             }
         }
+        store.flush();
+        await(spread.exchange(false), WAIT_MILLIS);
+    }
+
+    /** Records that a restored shard is an independent copy, because its original may call this cluster's addresses. Blocking. */
+    public void separate(HostedShard replica) {
+        LocalFamilies.memberOf(replica).key().ifPresent(local::markCopy);
         store.flush();
         await(spread.exchange(false), WAIT_MILLIS);
     }

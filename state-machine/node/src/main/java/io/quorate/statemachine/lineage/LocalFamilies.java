@@ -110,14 +110,23 @@ final class LocalFamilies {
                 .orElse(ShardRole.NONE);
     }
 
-    /** Returns true if a shard was split or replaced within the cluster, and this node has a successor of it that takes writes. */
+    /**
+     * Returns true if a shard was split or replaced within the cluster, and this node has a successor of it that takes writes. A cluster that
+     * never had the shard has restored the successors of another.
+     */
     boolean servesHeirOf(FamilyKey key) {
         Family family = store.get(key);
-        return (family.isSplit(sideOf(key)) || family.isReplaced(sideOf(key)))
+        List<Side> sides = (family.presenceOf(sideOf(key)).isPresent()
+                        ? Stream.of(sideOf(key))
+                        : family.sites().stream().map(Site::side))
+                .filter(side -> family.isSplit(side) || family.isReplaced(side))
+                .toList();
+        return !sides.isEmpty()
                 && host.all().stream()
                         .flatMap(any -> replica(any.descriptor().shard()).stream())
                         .map(LocalFamilies::memberOf)
-                        .anyMatch(heir -> !heir.standby() && family.isHeirOf(sideOf(key), heir.history()));
+                        .anyMatch(heir -> !heir.standby()
+                                && sides.stream().anyMatch(side -> family.isHeirOf(side, heir.history())));
     }
 
     /** Returns where a shard's slots ship its log to. */
@@ -197,6 +206,11 @@ final class LocalFamilies {
 
     Family recorded(Family family, FamilyKey key, FamilyMember member) {
         return withSite(member.recordIn(family, System.currentTimeMillis()), key);
+    }
+
+    void markCopy(FamilyKey key) {
+        store.update(
+                key, known -> Declarations.withRestoredCopy(known, sideOf(key), address, System.currentTimeMillis()));
     }
 
     /** Makes this cluster a side of the family, if it is none yet. */

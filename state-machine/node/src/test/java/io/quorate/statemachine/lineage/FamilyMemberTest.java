@@ -218,4 +218,34 @@ class FamilyMemberTest {
         assertThat(FamilyMember.isSplit(a.family, a.member().successor(a.family).orElseThrow()))
                 .isTrue();
     }
+
+    @Test
+    void anIndependentRestoreNeitherFencesItsOriginalNorIsFencedAfterHearingOfIt() {
+        c.family = Declarations.withRestoredCopy(c.family, c.side, "127.0.0.1:1", clock.get());
+        c.create(backup);
+        b.promote(false);
+        b.call(c);
+        assertThat(c.restoreObstacle()).isEmpty();
+        c.promote(true);
+
+        ModelSide standby = new ModelSide(4, true, clock);
+        c.shipTo(standby);
+        b.call(c);
+        assertThat(c.takesWrites()).isTrue();
+        standby.promote(false);
+        standby.call(b);
+        standby.call(c);
+        assertThat(List.of(b.takesWrites(), c.takesWrites())).containsExactly(true, false);
+    }
+
+    @Test
+    void theIndependentRestoreOfAStandbyIsPromotedAsACopy() {
+        c.family = Declarations.withRestoredCopy(c.family, c.side, "127.0.0.1:1", clock.get());
+        c.create(backup);
+        a.call(c);
+        c.promote(false);
+
+        a.call(c);
+        assertThat(List.of(a.takesWrites(), c.takesWrites())).containsExactly(true, true);
+    }
 }

@@ -114,4 +114,33 @@ class NeighborsTest {
                 .givingUp(Declarations.slotNameOf(first.side), clock.get());
         assertThat(halves).allSatisfy(half -> assertThat(inheritedBy(half)).isEmpty());
     }
+
+    @Test
+    void halvesThatShareAFamilyThroughTheirStandbysDoNotFenceEachOther() {
+        ModelSide third = new ModelSide(3, true, clock);
+        ModelSide former = new ModelSide(4, true, clock);
+        for (ModelSide standby : List.of(first, third, former)) {
+            primary.shipTo(standby);
+        }
+        ModelSide left = promotedLocally("s1");
+        ModelSide right = promotedLocally("s2");
+        primary.standby = true;
+        primary.splitAfter = Optional.of(new Lsn(10));
+        primary.record();
+        primary.call(first);
+        primary.call(third);
+        left.shipTo(first);
+        right.shipTo(third);
+        third.history = former.history; // It has not received the half's first entry yet.
+        first.call(third);
+        assertThat(third.member().hasLostPrimary(third.family)).isFalse();
+
+        first.promote(false);
+        Stream.of(left, right, third, former).forEach(first::call);
+
+        assertThat(List.of(left.takesWrites(), right.takesWrites())).containsExactly(false, true);
+        assertThat(third.member().hasLostPrimary(third.family)).isFalse();
+        assertThat(former.member().successor(former.family))
+                .hasValueSatisfying(successor -> assertThat(successor.side()).isEqualTo(primary.side));
+    }
 }

@@ -45,8 +45,11 @@ public final class ForkOperations {
             HostedShard shard, Lsn last, StandbyShippers shippers, Optional<LineageKeeper.Successor> successor) {
         VersionOperations.checkLeads(shard);
         try {
-            Optional<String> objection =
-                    shippers.checkSuccessor(shard, last, successor.map(LineageKeeper.Successor::target));
+            Optional<String> objection = shippers.checkSuccessor(
+                    shard,
+                    last,
+                    successor.map(LineageKeeper.Successor::target),
+                    successor.filter(LineageKeeper.Successor::split).isPresent());
             return new LogOps.Held(
                     objection.isEmpty(),
                     objection.orElse(""),

@@ -3,12 +3,15 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.lineage.Lineage;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.log.Ordering;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -18,6 +21,9 @@ public final class LineageOperations {
             AdminOperation.read("lineage.list", Empty.class, Lineage.class, Access.OPERATOR);
     public static final AdminOperation<Adopt, Empty> ADOPT =
             AdminOperation.change("lineage.adopt", Adopt.class, Empty.class);
+    /** Tells a member of a shard that the shard is being restored as an independent copy. */
+    public static final AdminOperation<LogOps.Of, Empty> SEPARATE =
+            AdminOperation.change("lineage.separate", LogOps.Of.class, Empty.class);
 
     /** The error of a restored shard that stays a standby, because another side may take writes. */
     public static final String RESTORE_FENCED = "RESTORE_FENCED";
@@ -33,6 +39,15 @@ public final class LineageOperations {
         operations.serve(LIST, request -> keeper.get().all());
         operations.serve(ADOPT, request -> {
             keeper.get().adopt(request.origin(), request.families());
+            return AdminOperation.EMPTY;
+        });
+        operations.serve(SEPARATE, request -> {
+            HostedShard replica = node.host()
+                    .flatMap(host -> host.find(request.shard()))
+                    .filter(found -> found.ordering() == Ordering.TOTAL)
+                    .orElseThrow(() -> new AdminException(
+                            AdminError.NOT_LEADER, "this node has no log of shard " + request.shard()));
+            keeper.get().separate(replica);
             return AdminOperation.EMPTY;
         });
         operations

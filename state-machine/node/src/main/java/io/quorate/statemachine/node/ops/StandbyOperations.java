@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Making a primary of a standby, and the reverse; on the shard's leader. Blocking. */
 final class StandbyOperations {
@@ -42,6 +43,10 @@ final class StandbyOperations {
             });
         }
         Optional<PrimaryNews> primary = shard.shipping().primary();
+        Optional<String> halves = lineage.flatMap(keeper -> keeper.successorOf(shard))
+                .filter(successor -> !request.besides() && successor.split())
+                .map(successor -> successor.side()
+                        + " had taken its place, and was split; no half has answered, and nothing fences the halves");
         boolean diverged = shard.shipping().standing().diverged();
         boolean held = !request.besides()
                 && lineage.filter(keeper -> keeper.isHeld(shard)).isPresent();
@@ -53,7 +58,12 @@ final class StandbyOperations {
         List<String> notCarriedOver = lineage.filter(keeper -> !request.besides())
                 .map(keeper -> keeper.promoted(shard))
                 .orElse(List.of());
-        return report(shard, lsn, Optional.of(diverged), primary, notCarriedOver);
+        return report(
+                shard,
+                lsn,
+                Optional.of(diverged),
+                primary,
+                Stream.concat(halves.stream(), notCarriedOver.stream()).toList());
     }
 
     /**
