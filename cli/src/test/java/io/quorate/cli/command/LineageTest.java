@@ -279,11 +279,66 @@ class LineageTest {
                 .join();
         assertThat(dropped).isInstanceOf(AppendOutcome.Committed.class);
 
-        await().atMost(LocalCluster.TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> Files.readString(directory.resolve("b/LINEAGE")).contains("DETACHED"));
+        awaitLineage("b", "DETACHED");
         nodes.run("standby promote s --yes" + atB);
         nodes.run("kv put s second written" + atA);
+    }
+
+    @Test
+    void aStandbyStaysAttachedWhileOneOfItsSlotsRemains() throws IOException {
+        nodes.run("standby attach s " + addresses.get(1) + " --name again" + atA);
+        awaitLineage("b", "\"slot\":\"again\"");
+        nodes.run("standby detach s --name again --yes" + atA);
+        awaitLineage("b", "\"slot\":\"standby\"");
+
+        nodes.stop("a");
+        nodes.run("standby promote s --yes" + atB);
+        start("a");
+
+        awaitStandby("a");
+    }
+
+    @Test
+    void aStandbyThatWasRebuiltAtItsAddressDoesNotReportTheLostOne() throws IOException {
+        rebuildStandbySite();
+        nodes.run("standby create s --replicas 1" + atB);
+        nodes.eventually("kv get s first --consistency eventual" + atB);
+        nodes.stop("a");
+
+        nodes.run("standby promote s --yes" + atB);
+
+        nodes.eventually("status" + atB);
+    }
+
+    @Test
+    void aDrillAtTheAddressOfALostStandbyIsPromotedWithoutStoppingItsOriginal() throws IOException {
+        nodes.run("backup create " + directory.resolve("backups") + atA);
+        nodes.stop("b");
+        nodes.run("standby detach s --yes" + atA);
+        rebuildStandbySite();
+        nodes.run(restore + " --independent" + atB);
+        awaitLineage("b", "DETACHING");
+
+        nodes.run("standby demote s --yes" + atB);
+        nodes.run("standby promote s --yes" + atB);
+
+        nodes.stop("a");
+        start("a"); // It asks all sides before it takes writes.
+        nodes.eventually("kv put s second original" + atA);
+        assertThat(Files.readString(directory.resolve("a/LINEAGE"))).contains("\"promotions\":[]");
+    }
+
+    private void rebuildStandbySite() throws IOException {
+        nodes.stop("b");
+        Files.move(directory.resolve("b"), directory.resolve("lost"));
+        start("b");
+        nodes.run("init --voters 1" + atB);
+    }
+
+    private void awaitLineage(String node, String text) {
+        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().until(() -> Files.readString(
+                        directory.resolve(node + "/LINEAGE"))
+                .contains(text));
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -147,7 +148,7 @@ final class StandbyShipper extends RetryingSender {
         }
         Duration after = Duration.ofNanos(System.nanoTime() - begin);
         introducedInTimeline = timeline();
-        introduce(greeting);
+        BooleanSupplier detached = introduce(greeting);
         compareLast(new ShipWindow(link, (answer, took) -> {}, Optional.of(() -> ping(address))), start.applied());
         requireSameLast(greeting, start);
         if (start.applied().value() == 0 && source.isGuarded()) {
@@ -162,7 +163,7 @@ final class StandbyShipper extends RetryingSender {
                     start.applied().next());
             problem = Optional.empty();
         }
-        send(new ShipWindow(link, this::taken, Optional.of(() -> ping(address))), start);
+        send(new ShipWindow(link, this::taken, Optional.of(() -> ping(address))), start, detached);
         return Optional.empty();
     }
 
@@ -171,15 +172,16 @@ final class StandbyShipper extends RetryingSender {
     }
 
     /** A sender whose slot has just been dropped must not undo the detachment. */
-    private void introduce(ShipWindow window) {
+    private BooleanSupplier introduce(ShipWindow window) {
         ShardId standby = target.shard().orElse(source.shard().descriptor().shard());
-        if (source.current().isPresent()) {
-            introductions.introduce(
-                    source.shard(),
-                    source.slot(),
-                    target,
-                    text -> NoteLink.replyOf(window.ask(NoteLink.request(standby, text))));
+        if (source.current().isEmpty()) {
+            return () -> false;
         }
+        return introductions.introduce(
+                source.shard(),
+                source.slot(),
+                target,
+                text -> NoteLink.replyOf(window.ask(NoteLink.request(standby, text))));
     }
 
     /** An empty standby does not know that this primary may hold a lease, and would let itself be promoted beside it. */
@@ -274,7 +276,7 @@ final class StandbyShipper extends RetryingSender {
         }
     }
 
-    private void send(ShipWindow window, ShipAnswer start) {
+    private void send(ShipWindow window, ShipAnswer start, BooleanSupplier detached) {
         // of a copy that broke off with another leader only the whole helps
         // An empty standby begins at the oldest version of its build, which need not be the one that this log began
         // with.
@@ -286,7 +288,7 @@ final class StandbyShipper extends RetryingSender {
         int before = 0;
         while (!closed) {
             source.checkLeads(epoch);
-            if (timeline() != introducedInTimeline) {
+            if (timeline() != introducedInTimeline || detached.getAsBoolean()) {
                 window.drain();
                 return;
             }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.slf4j.Logger;
@@ -42,12 +43,17 @@ public final class StandbyShippers implements AutoCloseable {
     private final ThreadOwner threads;
     private final Map<Key, SlotSender> running = new HashMap<>();
     private boolean closed;
-    private volatile Introductions introductions = (primary, slot, target, ask) -> {};
+    private volatile Introductions introductions = (primary, slot, target, ask) -> () -> false;
 
     /** Tells a standby who its primary is, on each new connection and before any entry. */
     public interface Introductions {
-        /** @param ask sends the text of a {@link NoteLink} */
-        void introduce(HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask);
+        /**
+         * Returns a check of whether this must be repeated, as after the drop of a second slot to the same standby.
+         *
+         * @param ask sends the text of a {@link NoteLink}
+         */
+        BooleanSupplier introduce(
+                HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask);
 
         /**
          * Returns true if a receiver that was promoted may be an independent copy, which must not fence the primary. Its history alone does

@@ -186,13 +186,27 @@ record Declarations(FamilyMember member, Family family) {
                 .filter(link -> family.presenceOf(link.standby())
                         .filter(Family.Presence::isRemoved)
                         .isEmpty())
-                .filter(link -> !family.wasPromotedSince(link))
+                .filter(link -> !family.wasPromotedSince(link) && !wasRebuilt(link))
                 .filter(link -> !family.areSeparate(
                         member.history(),
                         family.historyOf(
                                 link.attachment().primary(), link.attachment().generation())))
                 .filter(link -> receivers.stream().noneMatch(target -> reaches(target, link.standby())))
                 .filter(link -> !isGivenUp(link));
+    }
+
+    /** Returns true if another cluster has taken the standby's place, at the addresses of both its slot and its nodes. */
+    private boolean wasRebuilt(Link link) {
+        return family.links().stream()
+                .filter(later -> later.stamp() > link.stamp()
+                        && later.standby().shard().equals(link.standby().shard()))
+                .filter(later -> !Collections.disjoint(
+                        later.attachment().addresses(), link.attachment().addresses()))
+                .anyMatch(later -> !Collections.disjoint(nodesOf(later.standby()), nodesOf(link.standby())));
+    }
+
+    private List<String> nodesOf(Side side) {
+        return family.siteOf(side).map(Family.Site::addresses).orElse(List.of());
     }
 
     /** The halves of a split report the same standby, so the word to either counts. */

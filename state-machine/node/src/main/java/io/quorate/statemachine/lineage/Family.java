@@ -119,6 +119,10 @@ public record Family(
         boolean isArmed() {
             return stage == Stage.ATTACHED || stage == Stage.DETACHING;
         }
+
+        boolean isDropped() {
+            return stage == Stage.DETACHING || stage == Stage.DETACHED;
+        }
     }
 
     /** A side took the primary's place, in the last timeline of this history. */

@@ -224,7 +224,7 @@ record FamilyMember(
             return !standby && successor(family).isEmpty();
         }
         return family.links().stream()
-                .filter(link -> link.stage() == Stage.DETACHING || link.stage() == Stage.DETACHED)
+                .filter(Link::isDropped)
                 .map(Link::standby)
                 .anyMatch(couldHoldIt.and(it -> !it.equals(side())));
     }

@@ -16,6 +16,7 @@ import io.quorate.wal.ship.ShipAnswer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -37,7 +38,8 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
     }
 
     @Override
-    public void introduce(HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+    public BooleanSupplier introduce(
+            HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
         FamilyMember member = LocalFamilies.memberOf(primary);
         FamilyKey key = member.key().orElseThrow();
         boolean awaited = primary.slots().stream()
@@ -50,9 +52,17 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
                 key.root(),
                 LocalFamilies.declared(local.recorded(store.get(key), key, member), primary),
                 Optional.of(attachment));
-        PartnerCalls.answerIn(ask.apply(LineageStore.print(note)))
-                .ifPresent(answer -> store.update(key, known -> answer.family()));
+        Optional<FamilyNote.Answer> answer = PartnerCalls.answerIn(ask.apply(LineageStore.print(note)));
+        answer.ifPresent(it -> store.update(key, known -> it.family()));
         store.flush();
+        Optional<Side> attached = answer.map(
+                        it -> new Side(it.cluster(), target.shard().orElse(key.shard())))
+                .filter(side -> !isDropped(key, side));
+        return () -> attached.filter(side -> isDropped(key, side)).isPresent();
+    }
+
+    private boolean isDropped(FamilyKey key, Side standby) {
+        return store.get(key).linkOf(standby).filter(Family.Link::isDropped).isPresent();
     }
 
     /**
