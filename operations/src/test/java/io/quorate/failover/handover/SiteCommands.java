@@ -328,9 +328,10 @@ final class SiteCommands {
     }
 
     private List<ModelShard> possibleSuccessors(ModelSite site) {
-        return Stream.concat(
-                        site.replica().slots().values().stream(),
-                        site.lineage.successorOf(site.replica()).map(Successor::target).stream())
+        return site.lineage
+                .successorOf(site.replica())
+                .map(known -> Stream.of(known.target()))
+                .orElseGet(() -> site.replica().slots().values().stream())
                 .map(sites::at)
                 .filter(site::reaches)
                 .flatMap(other -> other.shard().stream())

@@ -149,10 +149,9 @@ public final class StandbyShippers implements AutoCloseable {
      * Returns why no successor of a former primary is proven to hold its log up to an entry now, or nothing if one is. Blocking.
      *
      * @param successor where it is, if that is known apart from the slots
-     * @param split whether it was split, so that no other shard can prove that
      */
-    public Optional<String> checkSuccessor(HostedShard shard, Lsn last, Optional<ShipTarget> successor, boolean split) {
-        return new SuccessorCheck(shard, last, connect).objection(successor, split, threads);
+    public Optional<String> checkSuccessor(HostedShard shard, Lsn last, Optional<ShipTarget> successor) {
+        return new SuccessorCheck(shard, last, connect).objection(successor, threads);
     }
 
     private void pushBack(Collection<HostedShard> shards) {

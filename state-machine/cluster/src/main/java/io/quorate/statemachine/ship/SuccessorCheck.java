@@ -23,7 +23,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * Asks whether a successor of a former primary holds its log up to an entry now. A slot's confirmation and the lineage say only what a
@@ -50,14 +49,13 @@ final class SuccessorCheck {
      * Returns why there is no proof, or nothing if there is one.
      *
      * @param successor where it is, if that is known apart from the slots
-     * @param split whether it was split. A slot may then lead to the standby of a half, which has the log but only some of its keys
      */
-    Optional<String> objection(Optional<ShipTarget> successor, boolean split, ThreadOwner threads) {
+    Optional<String> objection(Optional<ShipTarget> successor, ThreadOwner threads) {
         ExecutorService pool = threads.cachedPool("ask-successor", Stop.INTERRUPT);
         try {
             CompletionService<Optional<String>> answers = new ExecutorCompletionService<>(pool);
             List<Future<Optional<String>>> asked = new ArrayList<>();
-            for (ShipTarget target : split ? successor.stream().toList() : targets(successor)) {
+            for (ShipTarget target : targets(successor)) {
                 target.addresses().forEach(address -> asked.add(answers.submit(() -> objectionAt(target, address))));
             }
             return asked.isEmpty()
@@ -73,12 +71,13 @@ final class SuccessorCheck {
         }
     }
 
+    /** A slot may lead to the copy of a drill, or to the standby of a half, so the slots count only if the lineage knows no successor. */
     private List<ShipTarget> targets(Optional<ShipTarget> successor) {
-        Stream<ShipTarget> ofSlots = shard.slots().stream()
+        return successor.map(List::of).orElseGet(() -> shard.slots().stream()
                 .map(SlotStatus::slot)
                 .filter(slot -> !slot.target().isEmpty() && !ArchiveTarget.isOne(slot.target()))
-                .map(slot -> ShipTarget.parse(slot.target()));
-        return Stream.concat(ofSlots, successor.stream()).toList();
+                .map(slot -> ShipTarget.parse(slot.target()))
+                .toList());
     }
 
     private static Optional<String> objectionOfAll(CompletionService<Optional<String>> answers, int count)

@@ -142,6 +142,9 @@ record Declarations(FamilyMember member, Family family) {
                 .filter(before -> before.value() > voters)
                 .ifPresent(before -> notes.add("its former primary had " + before.value() + " voters, and it has "
                         + voters + "; add more with 'quorate peers add'"));
+        if (family.copies().contains(member.history())) {
+            notes.add("it is an independent copy, so its primary is not fenced");
+        }
         missingFiles().ifPresent(notes::add);
         inheritedLosses().ifPresent(notes::add);
         unfedStandbys(receivers).forEach(link -> notes.add(describeUnfed(link)));

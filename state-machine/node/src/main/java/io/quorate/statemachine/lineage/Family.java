@@ -120,6 +120,10 @@ public record Family(
             return stage == Stage.ATTACHED || stage == Stage.DETACHING;
         }
 
+        private boolean joins(Side one, Side other) {
+            return List.of(standby, attachment.primary).containsAll(List.of(one, other));
+        }
+
         boolean isDropped() {
             return stage == Stage.DETACHING || stage == Stage.DETACHED;
         }
@@ -259,7 +263,7 @@ public record Family(
         return promotions.stream().filter(found -> found.side.equals(side)).max(Promotion.ORDER);
     }
 
-    private LogHistory historyOf(Side side) {
+    LogHistory historyOf(Side side) {
         return historyOf(side, presenceOf(side).map(Presence::generation).orElse(1L));
     }
 
@@ -339,7 +343,10 @@ public record Family(
     /** Returns true if the other side may take writes beside this one, and no rule would fence either. */
     boolean mustWatch(Side own, Side other) {
         if (areSeparate(historyOf(own), historyOf(other))) {
-            return false;
+            // The standby of a copy becomes another copy if it is promoted before it has the first one's timeline.
+            return links.stream()
+                    .anyMatch(
+                            link -> link.stage == Stage.ATTACHED && !wasPromotedSince(link) && link.joins(own, other));
         }
         return areUnlinked(own, other)
                 || isReplaced(own)
@@ -405,8 +412,7 @@ public record Family(
                                 presenceOf(side).filter(Presence::isRemoved).isEmpty())
                 && links.stream()
                         .filter(link -> link.isArmed() && !wasPromotedSince(link))
-                        .noneMatch(link ->
-                                List.of(link.standby, link.attachment.primary).containsAll(List.of(one, other)));
+                        .noneMatch(link -> link.joins(one, other));
     }
 
     boolean wasPromotedSince(Link link) {

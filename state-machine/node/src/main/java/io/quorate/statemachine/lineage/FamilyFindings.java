@@ -62,6 +62,9 @@ record FamilyFindings(FamilyMember member, Family family) {
         } else if (family.isReplaced(own) || family.isReplaced(other)) {
             cause =
                     "nothing fences a standby that was promoted in its primary's own cluster; run 'quorate standby demote' for the outdated shard";
+        } else if (family.areSeparate(family.historyOf(own), family.historyOf(other))) {
+            cause = "a standby of a copy was promoted before it had caught up; run 'quorate standby demote "
+                    + own.shard() + "' at the outdated one";
         } else {
             cause = "one of the two was restored while the other was unreachable; run 'quorate standby demote "
                     + own.shard() + "' at the outdated one";

@@ -256,7 +256,7 @@ public final class LineageKeeper implements AutoCloseable {
                 .flatMap(other ->
                         family.addressesOf(other).stream().map(address -> new PartnerCalls.Target(key, other, address)))
                 .toList();
-        AtomicBoolean halves = new AtomicBoolean();
+        AtomicBoolean halves = new AtomicBoolean(local.servesAnyHalfOf(key));
         await(partners.probe(targets, (target, answer) -> halves.compareAndSet(false, answer.halves())), WAIT_MILLIS);
         return Optional.of(side + " took its place, and was split since; its halves take the writes, and nothing can"
                         + " fence them. To continue here instead, demote or remove them first")

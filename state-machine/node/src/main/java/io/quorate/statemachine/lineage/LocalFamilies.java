@@ -121,12 +121,40 @@ final class LocalFamilies {
                         : family.sites().stream().map(Site::side))
                 .filter(side -> family.isSplit(side) || family.isReplaced(side))
                 .toList();
+        return servesHeirOf(family, sides);
+    }
+
+    /** Returns true if this node has a half of any side's shard that takes writes, as after the switchover of that half. */
+    boolean servesAnyHalfOf(FamilyKey key) {
+        Family family = store.get(key);
+        return servesHeirOf(
+                family,
+                family.sites().stream().map(Site::side).filter(family::isSplit).toList());
+    }
+
+    /** An heir that was switched over to another cluster counts for as long as it feeds its standby here. */
+    private boolean servesHeirOf(Family family, List<Side> sides) {
         return !sides.isEmpty()
                 && host.all().stream()
                         .flatMap(any -> replica(any.descriptor().shard()).stream())
-                        .map(LocalFamilies::memberOf)
-                        .anyMatch(heir -> !heir.standby()
-                                && sides.stream().anyMatch(side -> family.isHeirOf(side, heir.history())));
+                        .filter(heir -> sides.stream()
+                                .anyMatch(side ->
+                                        family.isHeirOf(side, memberOf(heir).history())))
+                        .anyMatch(heir -> !memberOf(heir).standby() || isFedFromElsewhere(heir, family));
+    }
+
+    private boolean isFedFromElsewhere(HostedShard standby, Family predecessors) {
+        FamilyMember member = memberOf(standby);
+        return standby.shipping()
+                        .silence()
+                        .filter(silence -> silence.compareTo(TIMEOUT) < 0)
+                        .isPresent()
+                && member.key()
+                        .map(store::get)
+                        .flatMap(member::armedLink)
+                        .map(link -> link.attachment().primary())
+                        .filter(primary -> predecessors.siteOf(primary).isEmpty())
+                        .isPresent();
     }
 
     /** Returns where a shard's slots ship its log to. */

@@ -248,4 +248,18 @@ class FamilyMemberTest {
         a.call(c);
         assertThat(List.of(a.takesWrites(), c.takesWrites())).containsExactly(true, true);
     }
+
+    @Test
+    void aCopyWatchesItsStandbyThatWasPromotedBeforeItHadTheCopysTimeline() {
+        a.detach(b);
+        a.call(b);
+        b.promote(false);
+        b.shipTo(c);
+        c.history = backup;
+        c.promote(false);
+        c.call(b);
+
+        assertThat(b.family.mustWatch(b.side, c.side)).isTrue();
+        assertThat(b.family.mustWatch(a.side, c.side)).isFalse();
+    }
 }

@@ -45,11 +45,8 @@ public final class ForkOperations {
             HostedShard shard, Lsn last, StandbyShippers shippers, Optional<LineageKeeper.Successor> successor) {
         VersionOperations.checkLeads(shard);
         try {
-            Optional<String> objection = shippers.checkSuccessor(
-                    shard,
-                    last,
-                    successor.map(LineageKeeper.Successor::target),
-                    successor.filter(LineageKeeper.Successor::split).isPresent());
+            Optional<String> objection =
+                    shippers.checkSuccessor(shard, last, successor.map(LineageKeeper.Successor::target));
             return new LogOps.Held(
                     objection.isEmpty(),
                     objection.orElse(""),
