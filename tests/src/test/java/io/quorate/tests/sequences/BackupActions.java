@@ -58,7 +58,9 @@ final class BackupActions {
     private BackupActions() {}
 
     private static Stream<Shard> atMain(World world) {
-        return world.shards().filter(shard -> shard.primary == world.main && world.main.has(shard.name));
+        return world.shards()
+                .filter(shard ->
+                        shard.primary == world.main && world.main.has(shard.name) && !world.main.isStandby(shard.name));
     }
 
     private static Stream<String> whenWhole(World world) {

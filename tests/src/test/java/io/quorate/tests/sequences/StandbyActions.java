@@ -223,7 +223,8 @@ final class StandbyActions {
         Site old = shard.primary;
         takeOver(world, shard, shard.arbiterConfirmed).ifPresent(reply -> {
             world.ledger.announce(write -> write.shard().equals(shard.name)
-                    && write.site() == old
+                    && (write.site() == old
+                            || old.machines.stream().anyMatch(lost -> lost.destroyed.contains(write.key())))
                     && (world.fileNames.contains(write.key())
                             ? reply.text().contains("striped files") || !precedesLag(world, shipped, write)
                             : reply.text().contains("is lost") && !shipped.contains(write.key())));
