@@ -28,6 +28,7 @@ import io.quorate.statemachine.cluster.protocol.ScrubOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
+import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
@@ -69,6 +70,7 @@ class AdminWireTest {
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,
+            LineageOperations.class,
             RejoinModule.class,
             FailoverModule.class,
             OperationOps.class,

@@ -4,9 +4,9 @@ import io.quorate.failover.backup.BackupManifest.Protection;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.lineage.ShardRole;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
@@ -47,9 +47,12 @@ record RestoredProtection(
         }
     }
 
-    /** Keeps a promotion or a split of an independent copy from stopping its original. */
-    void separateFrom(ClusterId origin) {
-        if (!independent
+    /** Keeps a promotion or a split of an independent copy from stopping its original. With a family, the original has been asked already. */
+    void separateFrom(BackupManifest backup) {
+        ClusterId origin = backup.cluster();
+        boolean hasFamily = backup.lineage().stream()
+                .anyMatch(family -> family.key().shard().equals(saved.name()) && family.role() != ShardRole.NONE);
+        if (!independent && hasFamily
                 || saved.state().isEmpty()
                 || saved.descriptor().consensus().isMultiMaster()
                 || admin.cluster().equals(Optional.of(origin))) {
@@ -57,7 +60,11 @@ record RestoredProtection(
         }
         ClusterCalls calls = NodeModules.calls(admin);
         try {
-            calls.onLeader(saved.name(), LineageOperations.SEPARATE, new LogOps.Of(saved.name()), calls.deadline());
+            calls.onLeader(
+                    saved.name(),
+                    LineageOperations.SEPARATE,
+                    new LineageOperations.Copy(saved.name(), Optional.of(origin).filter(cluster -> !independent)),
+                    calls.deadline());
         } catch (AdminException e) {
             // Release 0.4 only leaves the lineage out.
             if (e.kind() != AdminError.UNKNOWN_OPERATION) {

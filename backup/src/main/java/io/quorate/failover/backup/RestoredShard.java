@@ -213,7 +213,7 @@ final class RestoredShard {
         }
         report.progress("starting shard " + name);
         awaitMembers();
-        protection.separateFrom(backup.manifest().cluster());
+        protection.separateFrom(backup.manifest());
         protection.carryLosses(backup.manifest().cluster());
         if (withFiles && !saved.files().isEmpty()) {
             reportMissingFiles();

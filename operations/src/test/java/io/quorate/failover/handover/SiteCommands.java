@@ -281,15 +281,17 @@ final class SiteCommands {
             return false;
         }
         Backup saved = backup.get();
-        if (saved.origin() == site
+        boolean replaces = saved.origin() == site
                 || !site.reaches(saved.origin())
-                || !saved.origin().isPrimary()) {
+                || !saved.origin().isPrimary();
+        if (replaces) {
             site.lineage.adopt(saved.family(), saved.origin().lineage);
-        } else {
-            site.lineage.separate();
         }
         ModelShard shard = site.cluster.create(SHARD, true);
         shard.follow(saved.content(), Integer.MAX_VALUE / 2);
+        if (!replaces) {
+            site.lineage.separate(site.replica());
+        }
         site.isCopy = !site.lineage.takesPart();
         rules.promotedLast = Optional.empty();
         sites.callPartners(site);

@@ -70,8 +70,9 @@ public final class ModelLineage {
     }
 
     /** Records the restore of an independent copy. */
-    public void separate() {
-        family = Declarations.withRestoredCopy(family, side, address, clock.getAsLong());
+    public void separate(Replica restored) {
+        family =
+                Declarations.withRestoredCopy(family, side, restored.member().generation(), address, clock.getAsLong());
     }
 
     public boolean takesPart() {

@@ -22,7 +22,7 @@ public record Declaration(Side side, Item item, String subject, long stamp, long
         LOSSES,
         /** 1 if the group that the subject names began as a standby, so that its first timeline is a promotion and no recovery. */
         RECOVERED_STANDBY,
-        /** The stamp of the link by which the side had left the family, before it restored the log in place of another side. */
+        /** The stamp of the link by which the side had left the family, before it shipped the log or restored it in place of another side. */
         RESTORED,
         /** The number of timelines in the record of the side's split, which otherwise looks like a promotion. */
         SPLIT,
@@ -31,7 +31,9 @@ public record Declaration(Side side, Item item, String subject, long stamp, long
         /** The stamp of a link whose standby an operator has given up. The subject names the standby. */
         GIVEN_UP,
         /** The number of the timeline in which a standby of the side's own cluster took its place. The subject names its group. */
-        REPLACED
+        REPLACED,
+        /** The number of timelines of the copy that the side descends from, in the generation that the subject names. The example is its group. */
+        OF_COPY
     }
 
     public Declaration {

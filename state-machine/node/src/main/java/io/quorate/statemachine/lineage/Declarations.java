@@ -36,23 +36,46 @@ record Declarations(FamilyMember member, Family family) {
 
     /** Returns a family in which a side that had been detached takes part again, because it restores the backup of one that was not. */
     static Family withRestore(Family family, Side side, Side origin, long nowMillis) {
+        return family.isDetached(origin) ? family : withReturn(family, side, nowMillis);
+    }
+
+    /** Returns a family in which a side takes part again, if it had been detached. */
+    static Family withReturn(Family family, Side side, long nowMillis) {
         return family.linkOf(side)
-                .filter(link -> family.isDetached(side) && !family.isDetached(origin))
+                .filter(link -> family.isDetached(side))
                 .map(link -> declare(family, new Declaration(side, Item.RESTORED, "", nowMillis, link.stamp(), "")))
                 .orElse(family);
     }
 
-    /** Returns a family that a side has left, as a detached standby does, because it restores an independent copy. */
-    static Family withRestoredCopy(Family family, Side side, String address, long nowMillis) {
-        Family.Attachment none = new Family.Attachment(side, 1, "", List.of(address));
+    /** Returns the family with the last copy that this shard's log descends from. A restore begins no promotion that would tell that. */
+    Family withDescent(long nowMillis) {
+        return family.copies().stream()
+                .filter(copy -> Timelines.begins(member.history(), copy))
+                .max(Comparator.comparingInt(LogHistory::life))
+                .map(copy -> declare(
+                        family,
+                        new Declaration(
+                                member.side(),
+                                Item.OF_COPY,
+                                Long.toString(member.generation()),
+                                nowMillis,
+                                copy.life(),
+                                Timelines.lastGroupOf(copy).toString())))
+                .orElse(family);
+    }
+
+    /** Returns a family that a side has left, as a detached standby does, because it restores an independent copy in this generation. */
+    static Family withRestoredCopy(Family family, Side side, long generation, String address, long nowMillis) {
+        Family.Attachment none = new Family.Attachment(side, generation, "", List.of(address));
         return family.isRestoredCopy(side)
+                        && family.linkOf(side).orElseThrow().attachment().generation() == generation
                 ? family
                 : family.with(new Link(side, family.nextStamp(nowMillis), none, Stage.DETACHED));
     }
 
     /** Returns the family with the record that a standby of this shard's own cluster has taken its place. */
     Family replacedBy(LogHistory successor, long nowMillis) {
-        String group = successor.lives().get(successor.life() - 1).group().toString();
+        String group = Timelines.lastGroupOf(successor).toString();
         return declare(family, new Declaration(member.side(), Item.REPLACED, group, nowMillis, successor.life(), ""));
     }
 
@@ -75,8 +98,9 @@ record Declarations(FamilyMember member, Family family) {
     /** Returns the link over which this primary was a standby until its promotion. One that was restored has that of its original. */
     private Optional<Link> linkToPredecessor() {
         return family.linkOf(member.side())
+                .filter(link -> !link.marksCopy())
                 .or(() -> family.links().stream()
-                        .filter(link -> !link.attachment().slot().isEmpty())
+                        .filter(link -> !link.marksCopy())
                         .max(Comparator.comparingLong(Link::stamp))
                         .filter(link -> !link.attachment().primary().equals(member.side())))
                 .filter(link -> !member.standby() && !family.isDetached(member.side()))
@@ -189,27 +213,13 @@ record Declarations(FamilyMember member, Family family) {
                 .filter(link -> family.presenceOf(link.standby())
                         .filter(Family.Presence::isRemoved)
                         .isEmpty())
-                .filter(link -> !family.wasPromotedSince(link) && !wasRebuilt(link))
+                .filter(link -> !family.wasPromotedSince(link) && !family.wasRebuilt(link))
                 .filter(link -> !family.areSeparate(
                         member.history(),
                         family.historyOf(
                                 link.attachment().primary(), link.attachment().generation())))
                 .filter(link -> receivers.stream().noneMatch(target -> reaches(target, link.standby())))
                 .filter(link -> !isGivenUp(link));
-    }
-
-    /** Returns true if another cluster has taken the standby's place, at the addresses of both its slot and its nodes. */
-    private boolean wasRebuilt(Link link) {
-        return family.links().stream()
-                .filter(later -> later.stamp() > link.stamp()
-                        && later.standby().shard().equals(link.standby().shard()))
-                .filter(later -> !Collections.disjoint(
-                        later.attachment().addresses(), link.attachment().addresses()))
-                .anyMatch(later -> !Collections.disjoint(nodesOf(later.standby()), nodesOf(link.standby())));
-    }
-
-    private List<String> nodesOf(Side side) {
-        return family.siteOf(side).map(Family.Site::addresses).orElse(List.of());
     }
 
     /** The halves of a split report the same standby, so the word to either counts. */

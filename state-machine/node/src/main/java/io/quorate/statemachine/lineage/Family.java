@@ -5,6 +5,7 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.ship.LogHistory;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -122,6 +123,11 @@ public record Family(
 
         private boolean joins(Side one, Side other) {
             return List.of(standby, attachment.primary).containsAll(List.of(one, other));
+        }
+
+        /** Returns true if this is no attachment, but the record that one generation of the side is a restored, independent copy. */
+        boolean marksCopy() {
+            return attachment.slot.isEmpty();
         }
 
         boolean isDropped() {
@@ -267,16 +273,19 @@ public record Family(
         return historyOf(side, presenceOf(side).map(Presence::generation).orElse(1L));
     }
 
-    /** Returns the history with which a side's shard was last promoted, as a copy or a successor; empty if it never was. */
+    /** Returns the history with which a side's shard was last promoted, or else that of the copy that it descends from; empty if there is neither. */
     LogHistory historyOf(Side side, long generation) {
         Set<UUID> groups = Stream.iterate(new Generation(generation), Generation::recovered)
                 .limit(copies.isEmpty() ? 0 : MAX_RECOVERIES)
                 .map(each -> ShardDescriptor.groupId(side.cluster(), side.shard(), each))
                 .collect(Collectors.toSet());
+        Optional<String> descent = declared(side, Declaration.Item.OF_COPY, Long.toString(generation))
+                .map(Declaration::example);
         return Stream.concat(
                         copies.stream()
-                                .filter(copy -> groups.contains(
-                                        copy.lives().get(copy.life() - 1).group())),
+                                .filter(copy -> groups.contains(Timelines.lastGroupOf(copy))
+                                        || descent.equals(Optional.of(
+                                                Timelines.lastGroupOf(copy).toString()))),
                         promotionOf(side)
                                 .filter(last -> last.generation == generation)
                                 .map(Promotion::history)
@@ -382,6 +391,10 @@ public record Family(
     boolean isDetached(Side side) {
         return linkOf(side)
                 .filter(own -> own.stage == Stage.DETACHED)
+                .filter(own -> !own.marksCopy()
+                        || presenceOf(side)
+                                .filter(now -> now.generation > own.attachment.generation)
+                                .isEmpty())
                 .filter(own -> declared(side, Declaration.Item.RESTORED, "")
                         .filter(restored -> restored.value() >= own.stamp)
                         .isEmpty())
@@ -390,9 +403,9 @@ public record Family(
                 .isPresent();
     }
 
-    /** Returns true if the side has left the family by restoring an independent copy. Such a link names no slot. */
+    /** Returns true if the side has left the family by restoring an independent copy. */
     boolean isRestoredCopy(Side side) {
-        return isDetached(side) && linkOf(side).orElseThrow().attachment.slot.isEmpty();
+        return isDetached(side) && linkOf(side).orElseThrow().marksCopy();
     }
 
     /** Returns the sides in other clusters that this one must keep informed. */
@@ -413,6 +426,20 @@ public record Family(
                 && links.stream()
                         .filter(link -> link.isArmed() && !wasPromotedSince(link))
                         .noneMatch(link -> link.joins(one, other));
+    }
+
+    /** Returns true if another cluster has taken the standby's place, at the addresses of both its slot and its nodes. */
+    boolean wasRebuilt(Link link) {
+        return links.stream()
+                .filter(later -> later.stamp() > link.stamp()
+                        && later.standby().shard().equals(link.standby().shard()))
+                .filter(later -> !Collections.disjoint(
+                        later.attachment().addresses(), link.attachment().addresses()))
+                .anyMatch(later -> !Collections.disjoint(nodesOf(later.standby()), nodesOf(link.standby())));
+    }
+
+    private List<String> nodesOf(Side side) {
+        return siteOf(side).map(Site::addresses).orElse(List.of());
     }
 
     boolean wasPromotedSince(Link link) {

@@ -42,10 +42,11 @@ record FamilyMember(
     /** Adds this shard's role, and its promotion if that is new. */
     Family recordIn(Family family, long nowMillis) {
         Family next = withSplit(withPresence(withRecovery(family, nowMillis), isHeld(family), nowMillis));
-        return unrecordedPromotion(family)
+        Family recorded = unrecordedPromotion(family)
                 .or(() -> unrecordedCopy(family))
                 .map(promoted -> family.isDetached(side()) ? next.withCopy(promoted) : takeOver(next, nowMillis))
                 .orElse(next);
+        return new Declarations(this, recorded).withDescent(nowMillis);
     }
 
     private Family withSplit(Family family) {
@@ -162,7 +163,7 @@ record FamilyMember(
 
     /** Records that a primary ships to this standby. */
     Family attach(Family family, Attachment attachment, long nowMillis) {
-        Family next = withPresence(family, false, nowMillis);
+        Family next = Declarations.withReturn(withPresence(family, false, nowMillis), attachment.primary(), nowMillis);
         boolean known = family.linkOf(side())
                 .filter(link ->
                         link.stage() == Stage.ATTACHED && link.attachment().equals(attachment))
@@ -260,7 +261,8 @@ record FamilyMember(
                         .filter(presence -> presence.guarded()
                                 && primary.map(presence.side()::equals).orElse(true))
                         .map(presence -> family.linksFrom(presence.side()))
-                        .filter(links -> links.isEmpty() || links.stream().anyMatch(Link::isArmed))
+                        .filter(links -> links.isEmpty()
+                                || links.stream().anyMatch(link -> link.isArmed() && !family.wasRebuilt(link)))
                         .findAny()
                         .map(links -> "it had an arbiter, and its standby has not confirmed that it stays a standby"));
     }

@@ -15,10 +15,12 @@ record FamilyNote(Side from, UUID root, Family family, Optional<Family.Attachmen
      * The receiver's cluster, how its node serves the log now, and all that it knows of the family.
      *
      * @param halves whether the shard was split or replaced within its cluster, and the node has a successor that takes writes
+     * @param seesHalf whether the node knows of a half that takes writes in any cluster. That is a rival only of a shard that was not split
      */
     record Answer(
             ClusterId cluster,
             ShardRole role,
             Family family,
-            @IfSet boolean halves) {}
+            @IfSet boolean halves,
+            @IfSet boolean seesHalf) {}
 }

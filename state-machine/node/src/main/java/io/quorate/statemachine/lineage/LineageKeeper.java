@@ -37,6 +37,7 @@ import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -249,18 +250,13 @@ public final class LineageKeeper implements AutoCloseable {
         }
         Side side = split.get().side();
         FamilyKey key = member.key().orElseThrow();
-        Family family = store.get(key);
         // The halves may have been restored in another cluster.
-        List<PartnerCalls.Target> targets = Stream.concat(Stream.of(side), family.partnersOf(member.side()).stream())
-                .distinct()
-                .flatMap(other ->
-                        family.addressesOf(other).stream().map(address -> new PartnerCalls.Target(key, other, address)))
+        List<Side> sides = Stream.concat(Stream.of(side), store.get(key).partnersOf(member.side()).stream())
                 .toList();
-        AtomicBoolean halves = new AtomicBoolean(local.servesAnyHalfOf(key));
-        await(partners.probe(targets, (target, answer) -> halves.compareAndSet(false, answer.halves())), WAIT_MILLIS);
+        boolean halves = local.seesHalfOf(key) || anyAnswers(key, sides, FamilyNote.Answer::seesHalf);
         return Optional.of(side + " took its place, and was split since; its halves take the writes, and nothing can"
                         + " fence them. To continue here instead, demote or remove them first")
-                .filter(why -> halves.get());
+                .filter(why -> halves);
     }
 
     /** Asks the other sides for news, and acts on it, before a standby promotes itself. Blocking. */
@@ -437,11 +433,39 @@ public final class LineageKeeper implements AutoCloseable {
         await(spread.exchange(false), WAIT_MILLIS);
     }
 
-    /** Records that a restored shard is an independent copy, because its original may call this cluster's addresses. Blocking. */
-    public void separate(HostedShard replica) {
-        LocalFamilies.memberOf(replica).key().ifPresent(local::markCopy);
-        store.flush();
-        await(spread.exchange(false), WAIT_MILLIS);
+    /**
+     * Records that a restored shard is an independent copy, because its original may call this cluster's addresses. Blocking.
+     *
+     * @param original if present, the shard is a copy only if this cluster knows that one, and it takes writes
+     */
+    public void separate(HostedShard replica, Optional<ClusterId> original) {
+        LocalFamilies.memberOf(replica)
+                .key()
+                .filter(key -> original.map(origin -> takesWrites(key, new Side(origin, key.shard())))
+                        .orElse(true))
+                .ifPresent(key -> {
+                    local.markCopy(key);
+                    store.flush();
+                    await(spread.exchange(false), WAIT_MILLIS);
+                });
+    }
+
+    private boolean takesWrites(FamilyKey key, Side side) {
+        return anyAnswers(key, List.of(side), answer -> answer.role() == ShardRole.PRIMARY);
+    }
+
+    private boolean anyAnswers(FamilyKey key, List<Side> sides, Predicate<FamilyNote.Answer> wanted) {
+        Family family = store.get(key);
+        List<PartnerCalls.Target> targets = sides.stream()
+                .distinct()
+                .flatMap(side ->
+                        family.addressesOf(side).stream().map(address -> new PartnerCalls.Target(key, side, address)))
+                .toList();
+        AtomicBoolean found = new AtomicBoolean();
+        await(
+                partners.probe(targets, (target, answer) -> found.compareAndSet(false, wanted.test(answer))),
+                WAIT_MILLIS);
+        return found.get();
     }
 
     @Override

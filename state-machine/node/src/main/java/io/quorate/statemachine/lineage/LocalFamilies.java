@@ -121,40 +121,38 @@ final class LocalFamilies {
                         : family.sites().stream().map(Site::side))
                 .filter(side -> family.isSplit(side) || family.isReplaced(side))
                 .toList();
-        return servesHeirOf(family, sides);
+        return heirsOf(family, sides).anyMatch(heir -> !memberOf(heir).standby());
     }
 
-    /** Returns true if this node has a half of any side's shard that takes writes, as after the switchover of that half. */
-    boolean servesAnyHalfOf(FamilyKey key) {
+    /** Returns true if this node has a half of any side's shard that takes writes, or whose primary has just been heard, as after a switchover. */
+    boolean seesHalfOf(FamilyKey key) {
         Family family = store.get(key);
-        return servesHeirOf(
-                family,
-                family.sites().stream().map(Site::side).filter(family::isSplit).toList());
+        return heirsOf(
+                        family,
+                        family.sites().stream()
+                                .map(Site::side)
+                                .filter(family::isSplit)
+                                .toList())
+                .anyMatch(half -> !memberOf(half).standby()
+                        || half.shipping()
+                                        .silence()
+                                        .filter(silence -> silence.compareTo(TIMEOUT) < 0)
+                                        .isPresent()
+                                && memberOf(half)
+                                        .key()
+                                        .map(store::get)
+                                        .flatMap(memberOf(half)::armedLink)
+                                        .isPresent());
     }
 
-    /** An heir that was switched over to another cluster counts for as long as it feeds its standby here. */
-    private boolean servesHeirOf(Family family, List<Side> sides) {
-        return !sides.isEmpty()
-                && host.all().stream()
+    private Stream<HostedShard> heirsOf(Family family, List<Side> sides) {
+        return sides.isEmpty()
+                ? Stream.empty()
+                : host.all().stream()
                         .flatMap(any -> replica(any.descriptor().shard()).stream())
                         .filter(heir -> sides.stream()
                                 .anyMatch(side ->
-                                        family.isHeirOf(side, memberOf(heir).history())))
-                        .anyMatch(heir -> !memberOf(heir).standby() || isFedFromElsewhere(heir, family));
-    }
-
-    private boolean isFedFromElsewhere(HostedShard standby, Family predecessors) {
-        FamilyMember member = memberOf(standby);
-        return standby.shipping()
-                        .silence()
-                        .filter(silence -> silence.compareTo(TIMEOUT) < 0)
-                        .isPresent()
-                && member.key()
-                        .map(store::get)
-                        .flatMap(member::armedLink)
-                        .map(link -> link.attachment().primary())
-                        .filter(primary -> predecessors.siteOf(primary).isEmpty())
-                        .isPresent();
+                                        family.isHeirOf(side, memberOf(heir).history())));
     }
 
     /** Returns where a shard's slots ship its log to. */
@@ -236,9 +234,17 @@ final class LocalFamilies {
         return withSite(member.recordIn(family, System.currentTimeMillis()), key);
     }
 
+    /** Records that the shard which is being restored under a name, or else the next one, is an independent copy. */
     void markCopy(FamilyKey key) {
+        long generation = Math.max(
+                removedUpTo(key.shard()) + 1,
+                host.find(key.shard())
+                        .map(replica -> memberOf(replica).generation())
+                        .orElse(1L));
         store.update(
-                key, known -> Declarations.withRestoredCopy(known, sideOf(key), address, System.currentTimeMillis()));
+                key,
+                known -> Declarations.withRestoredCopy(
+                        known, sideOf(key), generation, address, System.currentTimeMillis()));
     }
 
     /** Makes this cluster a side of the family, if it is none yet. */
@@ -257,12 +263,15 @@ final class LocalFamilies {
     }
 
     private Family withRemoval(Family family, FamilyKey key) {
-        long removedUpTo = host.authority()
+        return family.withRemoval(sideOf(key), removedUpTo(key.shard()));
+    }
+
+    private long removedUpTo(ShardId shard) {
+        return host.authority()
                 .facts()
-                .of(key.shard())
+                .of(shard)
                 .map(fact -> fact.generation().created().value() - (fact.stage() == ShardFact.Stage.REMOVED ? 0 : 1))
                 .orElse(0L);
-        return family.withRemoval(sideOf(key), removedUpTo);
     }
 
     /** Begins what a family demands of a shard that this node leads. The result never fails, and a failed change is due again. */

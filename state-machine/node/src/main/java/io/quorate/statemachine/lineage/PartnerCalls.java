@@ -39,7 +39,8 @@ final class PartnerCalls {
     record Target(FamilyKey key, Side side, String address) {}
 
     /** @param dueNanos empty if the partner has the family, and need not be watched */
-    private record Attempt(Family family, Optional<Long> dueNanos, boolean refused, ShardRole role) {}
+    private record Attempt(
+            Family family, Optional<Long> dueNanos, boolean refused, boolean writable, boolean seesHalf) {}
 
     private final ClusterId cluster;
     private final LineageStore store;
@@ -113,25 +114,32 @@ final class PartnerCalls {
                 attempts.put(
                         target,
                         answer.filter(it -> it.cluster().equals(target.side().cluster()))
-                                .map(it -> answered(
-                                        target, it.family().merge(sent), it.halves() ? ShardRole.PRIMARY : it.role()))
+                                .map(it -> answered(target, it.family().merge(sent), it))
                                 .orElseGet(() -> failed(target, sent, reply)));
             }
         }
     }
 
-    private Attempt answered(Target target, Family family, ShardRole role) {
+    private Attempt answered(Target target, Family family, FamilyNote.Answer answer) {
         boolean watched = family.mustWatch(ownSide(target.key()), target.side());
         return new Attempt(
-                family, watched ? Optional.of(System.nanoTime() + WATCH.toNanos()) : Optional.empty(), false, role);
+                family,
+                watched ? Optional.of(System.nanoTime() + WATCH.toNanos()) : Optional.empty(),
+                false,
+                answer.halves() || answer.role() == ShardRole.PRIMARY,
+                answer.seesHalf());
     }
 
-    /** Returns the watched sides that took writes when they last answered, each with one of its addresses. */
-    Map<Side, String> writableSides(FamilyKey key) {
+    /**
+     * Returns the watched sides that took writes when they last answered, each with one of its addresses.
+     *
+     * @param whole whether the shard itself takes writes here, and not its halves
+     */
+    Map<Side, String> writableSides(FamilyKey key, boolean whole) {
         Map<Side, String> sides = new HashMap<>();
         attempts.forEach((target, last) -> {
             if (target.key().equals(key)
-                    && last.role() == ShardRole.PRIMARY
+                    && (last.writable() || whole && last.seesHalf())
                     && last.dueNanos().isPresent()) {
                 sides.put(target.side(), target.address());
             }
@@ -153,7 +161,8 @@ final class PartnerCalls {
                 sent,
                 Optional.of(System.nanoTime() + (refused ? RETRY_REFUSED : RETRY).toNanos()),
                 refused,
-                ShardRole.NONE);
+                false,
+                false);
     }
 
     private NoteLink.Reply send(NoteLink link, Target target, Family family) {

@@ -31,6 +31,10 @@ final class Timelines {
         return primary.promoted(last(successor).group(), after, false);
     }
 
+    static UUID lastGroupOf(LogHistory history) {
+        return last(history).group();
+    }
+
     private static LogLife last(LogHistory history) {
         return history.lives().get(history.life() - 1);
     }

@@ -23,6 +23,12 @@ class FamilyMemberTest {
         a.shipTo(b);
     }
 
+    private void restoreCopyAt(ModelSide side) {
+        side.family = Declarations.withRestoredCopy(
+                side.family, side.side, side.generation.next().value(), "127.0.0.1:1", clock.get());
+        side.create(backup);
+    }
+
     private void removeAndRestore() {
         a.remove();
         a.create(backup);
@@ -221,8 +227,7 @@ class FamilyMemberTest {
 
     @Test
     void anIndependentRestoreNeitherFencesItsOriginalNorIsFencedAfterHearingOfIt() {
-        c.family = Declarations.withRestoredCopy(c.family, c.side, "127.0.0.1:1", clock.get());
-        c.create(backup);
+        restoreCopyAt(c);
         b.promote(false);
         b.call(c);
         assertThat(c.restoreObstacle()).isEmpty();
@@ -240,8 +245,7 @@ class FamilyMemberTest {
 
     @Test
     void theIndependentRestoreOfAStandbyIsPromotedAsACopy() {
-        c.family = Declarations.withRestoredCopy(c.family, c.side, "127.0.0.1:1", clock.get());
-        c.create(backup);
+        restoreCopyAt(c);
         a.call(c);
         c.promote(false);
 
@@ -254,12 +258,56 @@ class FamilyMemberTest {
         a.detach(b);
         a.call(b);
         b.promote(false);
-        b.shipTo(c);
-        c.history = backup;
+        b.shipTo(c, backup);
         c.promote(false);
         c.call(b);
 
         assertThat(b.family.mustWatch(b.side, c.side)).isTrue();
         assertThat(b.family.mustWatch(a.side, c.side)).isFalse();
+    }
+
+    @Test
+    void aCopyThatHasHadAStandbyIsFencedAfterThatHasAnotherPrimary() {
+        ModelSide standby = new ModelSide(4, true, clock);
+        ModelSide last = new ModelSide(5, true, clock);
+        restoreCopyAt(c);
+        c.promote(true);
+        c.shipTo(standby);
+        standby.promote(false);
+        standby.shipTo(last);
+        standby.standby = true;
+        last.promote(false);
+        last.shipTo(standby);
+
+        assertThat(last.family.partnersOf(last.side)).contains(c.side);
+        last.call(c);
+        assertThat(c.takesWrites()).isFalse();
+    }
+
+    @Test
+    void theRestoreOfACopyWatchesThatButNotItsOriginal() {
+        ModelSide restored = new ModelSide(5, true, clock);
+        restoreCopyAt(c);
+        c.promote(true);
+        c.shipTo(new ModelSide(4, true, clock));
+        restored.family = c.family.merge(a.family);
+        restored.create(c.history);
+        restored.promote(true);
+
+        assertThat(restored.family.mustWatch(restored.side, c.side)).isTrue();
+        assertThat(restored.family.mustWatch(restored.side, a.side)).isFalse();
+    }
+
+    @Test
+    void aLaterRestoreInADrillsClusterIsNoCopy() {
+        restoreCopyAt(c);
+        c.promote(true);
+        c.remove();
+        b.promote(false);
+        b.call(c);
+
+        c.create(backup);
+
+        assertThat(c.restoreObstacle()).isPresent();
     }
 }

@@ -103,6 +103,7 @@ class LineageStoreTest {
                         "SPLIT",
                         "REPORTED",
                         "GIVEN_UP",
-                        "REPLACED");
+                        "REPLACED",
+                        "OF_COPY");
     }
 }

@@ -64,11 +64,16 @@ final class ModelSide {
     }
 
     void shipTo(ModelSide follower) {
+        shipTo(follower, history);
+    }
+
+    /** @param received the part of this log's history that arrives */
+    void shipTo(ModelSide follower, LogHistory received) {
         record();
         Family.Attachment attachment =
                 new Family.Attachment(side, member().generation(), follower.slot(), List.of("127.0.0.1:1"));
         follower.family = follower.member().attach(follower.family.merge(family), attachment, clock.get());
-        follower.history = history;
+        follower.history = received;
         follower.record();
         family = family.merge(follower.family);
     }

@@ -130,8 +130,7 @@ class NeighborsTest {
         primary.call(first);
         primary.call(third);
         left.shipTo(first);
-        right.shipTo(third);
-        third.history = former.history; // It has not received the half's first entry yet.
+        right.shipTo(third, former.history);
         first.call(third);
         assertThat(third.member().hasLostPrimary(third.family)).isFalse();
 

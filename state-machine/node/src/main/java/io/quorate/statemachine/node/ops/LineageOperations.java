@@ -3,7 +3,6 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
-import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.lineage.Lineage;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -11,8 +10,10 @@ import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Ordering;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Lets a backup read a cluster's lineage, and a restore give it to a cluster. Any serving node answers. */
@@ -22,14 +23,17 @@ public final class LineageOperations {
     public static final AdminOperation<Adopt, Empty> ADOPT =
             AdminOperation.change("lineage.adopt", Adopt.class, Empty.class);
     /** Tells a member of a shard that the shard is being restored as an independent copy. */
-    public static final AdminOperation<LogOps.Of, Empty> SEPARATE =
-            AdminOperation.change("lineage.separate", LogOps.Of.class, Empty.class);
+    public static final AdminOperation<Copy, Empty> SEPARATE =
+            AdminOperation.change("lineage.separate", Copy.class, Empty.class);
 
     /** The error of a restored shard that stays a standby, because another side may take writes. */
     public static final String RESTORE_FENCED = "RESTORE_FENCED";
 
     /** The families of a backup, and the cluster that it was taken of. */
     public record Adopt(ClusterId origin, List<SavedFamily> families) {}
+
+    /** @param original if present, the shard is a copy only if its original in that cluster takes writes */
+    public record Copy(ShardId shard, Optional<ClusterId> original) {}
 
     private LineageOperations() {}
 
@@ -47,7 +51,7 @@ public final class LineageOperations {
                     .filter(found -> found.ordering() == Ordering.TOTAL)
                     .orElseThrow(() -> new AdminException(
                             AdminError.NOT_LEADER, "this node has no log of shard " + request.shard()));
-            keeper.get().separate(replica);
+            keeper.get().separate(replica, request.original());
             return AdminOperation.EMPTY;
         });
         operations
