@@ -275,7 +275,7 @@ final class SiteCommands {
         return true;
     }
 
-    /** Follows {@code LineageKeeper.adopt} and {@code holdRestored}. */
+    /** Follows {@code LineageAdoption} and {@code LineageKeeper.holdRestored}. */
     boolean restore(ModelSite site) {
         if (backup.isEmpty() || site.shard().isPresent() || site.wasSplit()) {
             return false;

@@ -23,7 +23,6 @@ import io.quorate.wal.ship.LogHistory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,13 +30,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
-import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +44,7 @@ public final class LineageKeeper implements AutoCloseable {
     private static final long TICK_MILLIS = 500;
 
     /** How long silent nodes delay a start or a command. The calls to them continue. */
-    private static final long WAIT_MILLIS = 3000;
-
-    private static final long PROBE_MILLIS = 10_000;
+    static final long WAIT_MILLIS = 3000;
 
     /** What was decided for a replica, which holds while its family and history stay the same. */
     private record Verdict(Family family, LogHistory history, boolean hasPartners, Optional<String> refusal) {}
@@ -126,6 +120,10 @@ public final class LineageKeeper implements AutoCloseable {
 
     public FamilyNotes notes() {
         return notes;
+    }
+
+    public LineageAdoption adoption() {
+        return new LineageAdoption(cluster, store, local, partners, spread);
     }
 
     private void refresh() {
@@ -253,7 +251,8 @@ public final class LineageKeeper implements AutoCloseable {
         // The halves may have been restored in another cluster.
         List<Side> sides = Stream.concat(Stream.of(side), store.get(key).partnersOf(member.side()).stream())
                 .toList();
-        boolean halves = local.seesHalfOf(key) || anyAnswers(key, sides, FamilyNote.Answer::seesHalf);
+        boolean halves =
+                local.seesHalfOf(key) || partners.anyAnswers(key, sides, FamilyNote.Answer::seesHalf, WAIT_MILLIS);
         return Optional.of(side + " took its place, and was split since; its halves take the writes, and nothing can"
                         + " fence them. To continue here instead, demote or remove them first")
                 .filter(why -> halves);
@@ -310,7 +309,7 @@ public final class LineageKeeper implements AutoCloseable {
         store.flush();
     }
 
-    private static void await(CompletableFuture<Void> calls, long millis) {
+    static void await(CompletableFuture<Void> calls, long millis) {
         calls.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
     }
 
@@ -396,76 +395,6 @@ public final class LineageKeeper implements AutoCloseable {
         local.recordAll();
         await(spread.exchange(true), WAIT_MILLIS);
         return store.all();
-    }
-
-    /**
-     * Takes over the families of a backup. A shard whose original still serves as it did then becomes an independent copy. Blocking.
-     *
-     * @param origin the cluster that was backed up
-     */
-    public void adopt(ClusterId origin, List<SavedFamily> saved) {
-        List<PartnerCalls.Target> targets = new ArrayList<>();
-        for (SavedFamily item : origin.equals(cluster) ? List.<SavedFamily>of() : saved) {
-            Side side = new Side(origin, item.key().shard());
-            item.family().addressesOf(side).forEach(at -> targets.add(new PartnerCalls.Target(item.key(), side, at)));
-        }
-        Map<FamilyKey, ShardRole> roles = new ConcurrentHashMap<>();
-        BinaryOperator<ShardRole> higher = BinaryOperator.maxBy(Comparator.naturalOrder());
-        await(
-                partners.probe(targets, (target, answer) -> roles.merge(target.key(), answer.role(), higher)),
-                PROBE_MILLIS);
-        for (SavedFamily item : saved) {
-            ShardRole now = roles.get(item.key());
-            FamilyKey key = item.key();
-            if (now == null || now.compareTo(item.role()) < 0) {
-                store.update(
-                        key,
-                        known -> Declarations.withRestore(
-                                local.withSite(known.merge(item.family()), key),
-                                local.sideOf(key),
-                                new Side(origin, key.shard()),
-                                System.currentTimeMillis()));
-            } else if (item.role() != ShardRole.NONE) {
-                local.markCopy(key);
-            }
-        }
-        store.flush();
-        await(spread.exchange(false), WAIT_MILLIS);
-    }
-
-    /**
-     * Records that a restored shard is an independent copy, because its original may call this cluster's addresses. Blocking.
-     *
-     * @param original if present, the shard is a copy only if this cluster knows that one, and it takes writes
-     */
-    public void separate(HostedShard replica, Optional<ClusterId> original) {
-        LocalFamilies.memberOf(replica)
-                .key()
-                .filter(key -> original.map(origin -> takesWrites(key, new Side(origin, key.shard())))
-                        .orElse(true))
-                .ifPresent(key -> {
-                    local.markCopy(key);
-                    store.flush();
-                    await(spread.exchange(false), WAIT_MILLIS);
-                });
-    }
-
-    private boolean takesWrites(FamilyKey key, Side side) {
-        return anyAnswers(key, List.of(side), answer -> answer.role() == ShardRole.PRIMARY);
-    }
-
-    private boolean anyAnswers(FamilyKey key, List<Side> sides, Predicate<FamilyNote.Answer> wanted) {
-        Family family = store.get(key);
-        List<PartnerCalls.Target> targets = sides.stream()
-                .distinct()
-                .flatMap(side ->
-                        family.addressesOf(side).stream().map(address -> new PartnerCalls.Target(key, side, address)))
-                .toList();
-        AtomicBoolean found = new AtomicBoolean();
-        await(
-                partners.probe(targets, (target, answer) -> found.compareAndSet(false, wanted.test(answer))),
-                WAIT_MILLIS);
-        return found.get();
     }
 
     @Override

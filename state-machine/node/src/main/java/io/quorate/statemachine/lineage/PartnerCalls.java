@@ -14,8 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -198,5 +200,18 @@ final class PartnerCalls {
                         .ifPresent(answer -> answers.accept(target, answer));
             }
         }
+    }
+
+    /** Returns true if one of these sides gives such an answer in time. It is the only call here that blocks. */
+    boolean anyAnswers(FamilyKey key, List<Side> sides, Predicate<FamilyNote.Answer> wanted, long millis) {
+        Family family = store.get(key);
+        List<Target> targets = sides.stream()
+                .distinct()
+                .flatMap(side -> family.addressesOf(side).stream().map(address -> new Target(key, side, address)))
+                .toList();
+        AtomicBoolean found = new AtomicBoolean();
+        LineageKeeper.await(
+                probe(targets, (target, answer) -> found.compareAndSet(false, wanted.test(answer))), millis);
+        return found.get();
     }
 }

@@ -42,7 +42,7 @@ public final class LineageOperations {
                 .orElseThrow(() -> new AdminException(AdminError.NOT_INITIALIZED, "this node serves no cluster"));
         operations.serve(LIST, request -> keeper.get().all());
         operations.serve(ADOPT, request -> {
-            keeper.get().adopt(request.origin(), request.families());
+            keeper.get().adoption().adopt(request.origin(), request.families());
             return AdminOperation.EMPTY;
         });
         operations.serve(SEPARATE, request -> {
@@ -51,7 +51,7 @@ public final class LineageOperations {
                     .filter(found -> found.ordering() == Ordering.TOTAL)
                     .orElseThrow(() -> new AdminException(
                             AdminError.NOT_LEADER, "this node has no log of shard " + request.shard()));
-            keeper.get().separate(replica, request.original());
+            keeper.get().adoption().separate(replica, request.original());
             return AdminOperation.EMPTY;
         });
         operations
