@@ -222,7 +222,7 @@ record Declarations(FamilyMember member, Family family) {
                 .filter(link -> !isGivenUp(link));
     }
 
-    /** The halves of a split report the same standby, so the word to either counts. */
+    /** The halves of a split report the same standby, so giving it up at one of them is enough. */
     private boolean isGivenUp(Link link) {
         return family.declarations().stream()
                 .filter(found -> found.item() == Item.GIVEN_UP

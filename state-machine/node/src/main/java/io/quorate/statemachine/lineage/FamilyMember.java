@@ -198,9 +198,9 @@ record FamilyMember(
 
     /** Returns the promotion in another cluster that forbids this shard to take writes. */
     Optional<Promotion> successor(Family family) {
+        // The stamp of a new promotion will be above all that are known, and a copy has no successor.
         if (unrecordedPromotion(family).isPresent() || family.isRestoredCopy(side())) {
-            return Optional
-                    .empty(); // A promotion's stamp will be above all that are known, and a copy has no successor.
+            return Optional.empty();
         }
         List<Promotion> around = family.promotionsAround(history).stream()
                 .filter(promotion -> isOwn(promotion) || isRival(promotion) && !isOfForeignHalf(family, promotion))
