@@ -1,6 +1,7 @@
 package io.quorate.tests.sequences;
 
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -25,7 +26,13 @@ final class SiteLossActions {
                 world.remote.machines.stream().filter(Machine::wasStarted).toList();
         machines.forEach(world::stop);
         world.writers.remove(world.remote.label);
+        world.main.machines.forEach(Machine::noteKeys);
         for (Machine machine : machines) {
+            // The shared log of Paxos may still have bytes of a shard that was removed, but no command can read those.
+            Set<String> lastCopies = new HashSet<>(machine.holds);
+            world.main.machines.forEach(other -> lastCopies.removeAll(other.holds));
+            world.ledger.destroy(write -> lastCopies.contains(write.key()));
+            machine.destroyed.addAll(lastCopies);
             Destruction.strike(world, machine, () -> Disk.delete(machine.directory));
             machine.forget();
         }
