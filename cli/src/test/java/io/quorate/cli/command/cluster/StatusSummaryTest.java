@@ -429,6 +429,19 @@ class StatusSummaryTest {
     }
 
     @Test
+    void aShardThatIsDownWithDamageIsRebuiltBeforeNodesAreDeclaredLost() throws IOException {
+        ClusterFinding down = with("", "`shards`:[],`damaged`:{`orders`:`x`}")
+                .status()
+                .findings()
+                .get(0);
+
+        assertThat(down.code()).isEqualTo(ClusterFinding.Code.SHARD_DOWN);
+        assertThat(down.actions())
+                .extracting(action -> String.join(" ", action.command()))
+                .containsSubsequence("repair", "salvage rebuild orders", "recover --lost {lost}");
+    }
+
+    @Test
     void aNodesActionsReachTheJsonAndAnUnknownKindNeedsAPerson() throws IOException {
         String actions = "[{`kind`:`command`,`command`:[`repair`]},{`kind`:`of_a_later_release`,`givesUpData`:true}]";
         ClusterFinding finding = with("", "`findings`:[{`code`:`two_sides`,`message`:`x`,`actions`:" + actions + "}]")

@@ -410,6 +410,9 @@ final class ClusterJudge {
         String stopped = shard.stoppedBy().orElse("");
         if (!stopped.isEmpty() && shard.lifecycle() == ShardRecord.State.CREATING) {
             add(Code.SHARD_CREATING, "", name, name + ": being created");
+        } else if (!stopped.isEmpty() && !stopped.equals(ShardCondition.FENCED) && isOnlyDamaged(shard)) {
+            findings.add(new ClusterFinding(
+                    Code.SHARD_DOWN, "", name, name + ": " + stopped, DefaultActions.ofDamagedShard(name)));
         } else if (!stopped.isEmpty()) {
             add(
                     stopped.equals(ShardCondition.FENCED) ? Code.PRIMARY_FENCED : Code.SHARD_DOWN,
@@ -465,6 +468,12 @@ final class ClusterJudge {
                     .orElse(ShardCondition.isBehind(replica) ? Code.REPLICA_BEHIND : Code.REPLICA_PROBLEM);
             addOfReplica(code, node, shard, ShardCondition.complaint(replica).orElseThrow());
         }
+    }
+
+    private boolean isOnlyDamaged(ShardCondition shard) {
+        return !shard.name().equals(ShardId.METADATA.value())
+                && shard.members().stream().allMatch(ShardCondition.Member::nodeAnswers)
+                && shard.members().stream().anyMatch(member -> awaitsRepair(member.node(), shard.name()));
     }
 
     private boolean awaitsRepair(String node, String shard) {

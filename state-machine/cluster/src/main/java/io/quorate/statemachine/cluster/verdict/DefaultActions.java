@@ -41,6 +41,11 @@ final class DefaultActions {
         return all;
     }
 
+    /** A recovery declares whole nodes lost, which also takes their other shards, so a rebuild of this one comes first. */
+    static List<NextAction> ofDamagedShard(String shard) {
+        return List.of(WAIT, run("repair"), giveUp("salvage", "rebuild", shard), RECOVER);
+    }
+
     static List<NextAction> of(Code code, String node, String shard) {
         return switch (code) {
             case NO_CLUSTER -> List.of(run("init"));
