@@ -2,6 +2,7 @@ package io.quorate.tests.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
@@ -10,6 +11,8 @@ import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
@@ -100,20 +103,25 @@ class SecondProcessTest {
     void anImageThatNoNodeHasHeardOfStopsOnceTheOriginalIsBack() throws IOException {
         nodes.stopAll();
         DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
-        nodes.startCopy("copy", "n3");
+        QuorateNode copy = nodes.startCopy("copy", "n3").node();
+        RatisShardHost host = nodes.host("copy");
+        HostedShard replica = shard("copy");
 
         nodes.start("n3");
         nodes.start("n1");
 
+        // Either a greeting or the metadata tells it first, and the latter also ends its host.
         Awaitility.await("the copy has noticed").atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
-                        shard("copy").status().health().orElse(""))
-                .contains("another process runs as peer " + shard("n3").status().self()));
+                        copy.dismissal().or(() -> replica.status().health()).orElse(""))
+                .containsPattern("(another process runs as peer|two processes are) "
+                        + shard("n3").status().self()));
         Awaitility.await("the copy's group has closed")
                 .atMost(LocalCluster.TIMEOUT)
-                .until(() -> !shard("copy").status().leads());
-        assertThatThrownBy(() -> nodes.host("copy").reopen(SHARD))
-                .isInstanceOf(IOException.class)
-                .hasMessageContaining("another process runs as peer");
+                .until(() -> copy.host().isEmpty() || !replica.status().leads());
+        Throwable refusal = catchThrowable(() -> host.reopen(SHARD));
+        if (copy.dismissal().isEmpty()) {
+            assertThat(refusal).isInstanceOf(IOException.class).hasMessageContaining("another process runs as peer");
+        }
         append("after");
         assertThat(shard("n3").status().health()).isEmpty();
     }
