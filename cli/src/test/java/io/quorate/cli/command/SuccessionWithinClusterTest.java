@@ -7,6 +7,7 @@ import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +97,36 @@ class SuccessionWithinClusterTest {
                     .group();
             remote.run(advice + " --yes");
             assertThat(remote.attempt("status").out()).doesNotContain("former-");
+        }
+    }
+
+    @Test
+    void restoredHalvesStayRivalsOfTheirOriginalsAfterTheyWereSwitchedOver() throws IOException {
+        Path backups = directory.resolve("backups");
+        try (LocalCluster home = cluster("home", "");
+                LocalCluster remote = cluster("remote", "");
+                LocalCluster third = cluster("third", "")) {
+            createPrimary(home);
+            attach(home, remote, "s");
+            home.run("standby detach s --name to-s --yes");
+            remote.run("shards remove s --yes");
+            home.apply("routes: {r: {hash: [s]}}");
+            home.run("shards split s --yes");
+            home.run("backup create " + backups);
+            home.stopAll();
+            third.run("backup restore " + backups);
+            for (String half : List.of("s-a", "s-b")) {
+                remote.run("standby create " + half + " --replicas 1");
+                third.run("standby attach " + half + " " + remote.servers());
+                third.run("standby switchover " + half + " " + remote.servers() + " --yes");
+            }
+
+            home.start(1);
+
+            awaitStatus(home, "two_sides");
+            home.run("standby demote s-a --yes");
+            home.run("standby demote s-b --yes");
+            assertThat(home.attempt("status").out()).doesNotContain("two_sides");
         }
     }
 }

@@ -33,7 +33,9 @@ public record Declaration(Side side, Item item, String subject, long stamp, long
         /** The number of the timeline in which a standby of the side's own cluster took its place. The subject names its group. */
         REPLACED,
         /** The number of timelines of the copy that the side descends from, in the generation that the subject names. The example is its group. */
-        OF_COPY
+        OF_COPY,
+        /** 1 if the recovery that began the group which the subject names has lost the primary's arbiter; 2 once that group has had one. */
+        ARBITER
     }
 
     public Declaration {

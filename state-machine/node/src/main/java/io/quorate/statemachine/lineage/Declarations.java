@@ -19,6 +19,9 @@ import java.util.stream.Stream;
 
 /** Records what a primary has besides its log, and works out what a successor lacks of it. Pure. */
 record Declarations(FamilyMember member, Family family) {
+    private static final long ARBITER_LOST = 1;
+    private static final long ARBITER_KEPT = 2;
+
     /** Returns the family with a primary's voters and files. */
     Family withPrimary(int voters, boolean hasFiles, long nowMillis) {
         if (member.standby()) {
@@ -77,6 +80,37 @@ record Declarations(FamilyMember member, Family family) {
     Family replacedBy(LogHistory successor, long nowMillis) {
         String group = Timelines.lastGroupOf(successor).toString();
         return declare(family, new Declaration(member.side(), Item.REPLACED, group, nowMillis, successor.life(), ""));
+    }
+
+    /** Returns the family with what a recovery has left of a primary's arbiter. It must be called before the side's presence is updated. */
+    Family withRecoveredArbiter(long nowMillis) {
+        if (member.standby() || member.descriptor().generation().value() == member.generation()) {
+            return family;
+        }
+        boolean kept = member.guard().needsLease();
+        String group = member.descriptor().groupId().toString();
+        return kept
+                        || member.wasGuarded(family)
+                                && family.declared(member.side(), Item.ARBITER, group)
+                                        .isEmpty()
+                ? declare(
+                        family,
+                        new Declaration(
+                                member.side(), Item.ARBITER, group, nowMillis, kept ? ARBITER_KEPT : ARBITER_LOST, ""))
+                : family;
+    }
+
+    /** Returns a standby that the arbiter may still promote, although a recovery has made this primary forget the arbiter. */
+    Optional<Link> standbyOfLostArbiter() {
+        return family.declared(
+                        member.side(),
+                        Item.ARBITER,
+                        member.descriptor().groupId().toString())
+                .filter(arbiter ->
+                        arbiter.value() == ARBITER_LOST && !member.guard().needsLease())
+                .flatMap(lost -> otherStandbys(List.of())
+                        .filter(link -> link.isArmed() && link.stamp() < lost.stamp())
+                        .findFirst());
     }
 
     /** @param wanted with the wall clock as its stamp */

@@ -47,6 +47,21 @@ record FamilyFindings(FamilyMember member, Family family) {
                         List.of(NextAction.INSPECT)));
     }
 
+    /** The entry that set the arbiter was among those that the recovery lost. */
+    Optional<ClusterFinding> ofLostArbiter() {
+        return new Declarations(member, family)
+                .standbyOfLostArbiter()
+                .map(link -> new ClusterFinding(
+                        Code.ARBITER_PROBLEM,
+                        "",
+                        shard(),
+                        "shard " + shard()
+                                + " has lost its arbiter in a recovery and takes writes without a lease, although the arbiter may promote "
+                                + link.standby()
+                                + "; run 'quorate standby arbiter remove' there, and set up both again",
+                        List.of(NextAction.INSPECT)));
+    }
+
     String describeHeld(String why) {
         return "shard " + shard() + " is restored as a standby and takes no writes, because " + why
                 + ". If the other side takes writes, remove this one. If that is gone, or this one is to replace it, run"

@@ -41,7 +41,8 @@ record FamilyMember(
 
     /** Adds this shard's role, and its promotion if that is new. */
     Family recordIn(Family family, long nowMillis) {
-        Family next = withSplit(withPresence(withRecovery(family, nowMillis), isHeld(family), nowMillis));
+        Family recovered = new Declarations(this, withRecovery(family, nowMillis)).withRecoveredArbiter(nowMillis);
+        Family next = withSplit(withPresence(recovered, isHeld(family), nowMillis));
         Family recorded = unrecordedPromotion(family)
                 .or(() -> unrecordedCopy(family))
                 .map(promoted -> family.isDetached(side()) ? next.withCopy(promoted) : takeOver(next, nowMillis))

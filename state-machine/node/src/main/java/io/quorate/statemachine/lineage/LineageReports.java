@@ -16,13 +16,14 @@ record LineageReports(LineageStore store, LocalFamilies local, PartnerCalls part
         for (FamilyKey key : store.keys()) {
             Family family = store.get(key);
             boolean writable = local.roleOf(key) == ShardRole.PRIMARY;
-            Map<Side, String> rivals =
-                    writable || local.servesHeirOf(key) ? partners.writableSides(key, writable) : Map.of();
+            Map<Side, String> rivals = writable || local.servesHeirOf(key)
+                    ? partners.writableSides(key, writable, local.feedersOfHalves(key))
+                    : Map.of();
             rivals.forEach((side, address) ->
                     findings.add(FamilyFindings.ofWritableSide(family, local.sideOf(key), side, address)));
             local.led(key).ifPresent(replica -> {
                 FamilyFindings own = new FamilyFindings(LocalFamilies.memberOf(replica), family);
-                own.ofRestore().or(own::ofIdleStandby).ifPresent(findings::add);
+                own.ofRestore().or(own::ofIdleStandby).or(own::ofLostArbiter).ifPresent(findings::add);
                 // The standbys may be those of a rival.
                 if ((writable || family.isSplit(local.sideOf(key))) && rivals.isEmpty()) {
                     findings.addAll(own.ofStandbys(LocalFamilies.receiversOf(replica)));

@@ -126,23 +126,30 @@ final class LocalFamilies {
 
     /** Returns true if this node has a half of any side's shard that takes writes, or whose primary has just been heard, as after a switchover. */
     boolean seesHalfOf(FamilyKey key) {
+        return halvesOf(key).anyMatch(half -> !memberOf(half).standby())
+                || !feedersOfHalves(key).isEmpty();
+    }
+
+    /** Returns the clusters of the primaries that this node's standbys of halves have just heard. */
+    List<ClusterId> feedersOfHalves(FamilyKey key) {
+        return halvesOf(key)
+                .filter(half -> half.shipping()
+                        .silence()
+                        .filter(silence -> silence.compareTo(TIMEOUT) < 0)
+                        .isPresent())
+                .map(LocalFamilies::memberOf)
+                .filter(FamilyMember::standby)
+                .flatMap(half -> half.key().map(store::get).flatMap(half::armedLink).stream())
+                .map(link -> link.attachment().primary().cluster())
+                .distinct()
+                .toList();
+    }
+
+    private Stream<HostedShard> halvesOf(FamilyKey key) {
         Family family = store.get(key);
         return heirsOf(
-                        family,
-                        family.sites().stream()
-                                .map(Site::side)
-                                .filter(family::isSplit)
-                                .toList())
-                .anyMatch(half -> !memberOf(half).standby()
-                        || half.shipping()
-                                        .silence()
-                                        .filter(silence -> silence.compareTo(TIMEOUT) < 0)
-                                        .isPresent()
-                                && memberOf(half)
-                                        .key()
-                                        .map(store::get)
-                                        .flatMap(memberOf(half)::armedLink)
-                                        .isPresent());
+                family,
+                family.sites().stream().map(Site::side).filter(family::isSplit).toList());
     }
 
     private Stream<HostedShard> heirsOf(Family family, List<Side> sides) {

@@ -42,7 +42,12 @@ final class PartnerCalls {
 
     /** @param dueNanos empty if the partner has the family, and need not be watched */
     private record Attempt(
-            Family family, Optional<Long> dueNanos, boolean refused, boolean writable, boolean seesHalf) {}
+            Family family,
+            Optional<Long> dueNanos,
+            boolean refused,
+            boolean writable,
+            boolean seesHalf,
+            List<ClusterId> feeders) {}
 
     private final ClusterId cluster;
     private final LineageStore store;
@@ -129,19 +134,23 @@ final class PartnerCalls {
                 watched ? Optional.of(System.nanoTime() + WATCH.toNanos()) : Optional.empty(),
                 false,
                 answer.halves() || answer.role() == ShardRole.PRIMARY,
-                answer.seesHalf());
+                answer.seesHalf(),
+                answer.feeders());
     }
 
     /**
      * Returns the watched sides that took writes when they last answered, each with one of its addresses.
      *
      * @param whole whether the shard itself takes writes here, and not its halves
+     * @param ownFeeders the clusters to which halves of this one were switched over, and which are therefore no rivals
      */
-    Map<Side, String> writableSides(FamilyKey key, boolean whole) {
+    Map<Side, String> writableSides(FamilyKey key, boolean whole, List<ClusterId> ownFeeders) {
         Map<Side, String> sides = new HashMap<>();
         attempts.forEach((target, last) -> {
+            boolean followsRival =
+                    last.feeders().stream().anyMatch(feeder -> !feeder.equals(cluster) && !ownFeeders.contains(feeder));
             if (target.key().equals(key)
-                    && (last.writable() || whole && last.seesHalf())
+                    && (last.writable() || whole && last.seesHalf() || followsRival)
                     && last.dueNanos().isPresent()) {
                 sides.put(target.side(), target.address());
             }
@@ -164,7 +173,8 @@ final class PartnerCalls {
                 Optional.of(System.nanoTime() + (refused ? RETRY_REFUSED : RETRY).toNanos()),
                 refused,
                 false,
-                false);
+                false,
+                List.of());
     }
 
     private NoteLink.Reply send(NoteLink link, Target target, Family family) {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.lineage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShardGuard;
@@ -309,5 +310,26 @@ class FamilyMemberTest {
         c.create(backup);
 
         assertThat(c.restoreObstacle()).isPresent();
+    }
+
+    @Test
+    void anArbiterThatARecoveryHasLostIsReportedUntilItIsSetAgain() {
+        ShardGuard leased = new ShardGuard(ShardGuard.Restriction.NEEDS_LEASE, Bytes.EMPTY);
+        FamilyMember before = a.member();
+        a.generation = a.generation.recovered();
+        FamilyMember recovered = a.member();
+        FamilyMember guarded =
+                new FamilyMember(recovered.descriptor(), false, leased, recovered.history(), Optional.empty());
+        Family known = new FamilyMember(before.descriptor(), false, leased, before.history(), Optional.empty())
+                .recordIn(a.family, clock.get());
+
+        Family lost = recovered.recordIn(recovered.recordIn(known, clock.get()), clock.get());
+
+        assertThat(new FamilyFindings(recovered, lost).ofLostArbiter()).isPresent();
+        for (Family family : List.of(known, lost)) {
+            Family removedOnPurpose = recovered.recordIn(guarded.recordIn(family, clock.get()), clock.get());
+            assertThat(new FamilyFindings(recovered, removedOnPurpose).ofLostArbiter())
+                    .isEmpty();
+        }
     }
 }

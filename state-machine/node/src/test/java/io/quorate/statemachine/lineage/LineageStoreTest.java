@@ -104,6 +104,7 @@ class LineageStoreTest {
                         "REPORTED",
                         "GIVEN_UP",
                         "REPLACED",
-                        "OF_COPY");
+                        "OF_COPY",
+                        "ARBITER");
     }
 }
