@@ -17,6 +17,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.recovery.CombinedLog;
 import io.quorate.wal.recovery.ReadableLog;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -127,7 +128,14 @@ public final class ShardRebuild {
         PeerId first = source.map(Source::peer)
                 .orElseThrow(() -> refused("no replica of shard " + name
                         + " has an intact checkpoint or the beginning of the log; restore it from a backup"));
-        return remains.rebuildFrom(first, census.all().stream().collect(Collectors.toMap(Peer::id, Peer::address)));
+        ShardRecovery next =
+                remains.rebuildFrom(first, census.all().stream().collect(Collectors.toMap(Peer::id, Peer::address)));
+        List<String> warnings = new ArrayList<>(next.warnings());
+        warnings.add(
+                "a standby or an archive of this shard may have writes that no replica can read; a promotion or a restore keeps"
+                        + " them, but after this rebuild it receives nothing more, and has their only copy");
+        warnings.add("if the shard has an arbiter, check it afterwards, because the entry that set it may be left out");
+        return new ShardRecovery(next.treatment(), next.shard(), next.copies(), warnings);
     }
 
     private static AdminException refused(String why) {

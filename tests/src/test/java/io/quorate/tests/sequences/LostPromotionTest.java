@@ -44,7 +44,8 @@ class LostPromotionTest {
         await().atMost(Waiting.LIMIT)
                 .until(() -> !cluster.setAside(cluster.nodes.get(0)).isEmpty());
         Reply rebuilt = cluster.attempt("salvage rebuild sa --yes --timeout 60s");
-        assertThat(rebuilt.text()).contains("shard sa serves again");
+        assertThat(rebuilt.text())
+                .contains("a standby or an archive of this shard may have writes", "shard sa serves again");
     }
 
     @Test

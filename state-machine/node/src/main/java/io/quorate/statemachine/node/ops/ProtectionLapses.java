@@ -19,6 +19,7 @@ import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Ordering;
 import io.quorate.wal.ship.FollowedLog.Standing;
@@ -298,9 +299,15 @@ public final class ProtectionLapses {
     }
 
     private static Optional<String> problemOf(HostedShard shard, Slot slot) {
+        Generation generation = shard.descriptor().generation();
         return switch (slot.condition()) {
             case PAUSED -> Optional.of("its slot is paused (run 'quorate slots resume')");
-            case INVALIDATED -> Optional.of("its slot is invalidated (run 'quorate slots drop', and set it up again)");
+            case INVALIDATED ->
+                Optional.of(
+                        "its slot is invalidated (run 'quorate slots drop', and set it up again)"
+                                + (generation.equals(generation.created())
+                                        ? ""
+                                        : "; first save what it has, which may include writes that this shard has lost in its recovery"));
             case ACTIVE ->
                 ReceiverHealth.problemOf(slot.target(), shard.shipping().progress(slot.name()));
         };
