@@ -112,13 +112,16 @@ class IdleShardsTest {
                 ShardHost host = host(nodes, "n1");
                 writeAndReadOn(host, client, KEY);
                 eventually(() -> assertThat(active(host)).containsExactly(TIMED));
-                eventually(() -> assertThat(host.idleStores().openCount()).isEqualTo(KEPT_OPEN));
-
-                NodeModules.calls(admin).everybody();
-                host.all().forEach(replica -> replica.metrics().getMetrics().values().stream()
-                        .filter(Gauge.class::isInstance)
-                        .forEach(gauge -> ((Gauge<?>) gauge).getValue()));
-                assertThat(host.idleStores().openCount()).isEqualTo(KEPT_OPEN);
+                // A comparison of the replicas may open a store meanwhile. A status or a gauge that opens one does so
+                // every time.
+                eventually(() -> {
+                    assertThat(host.idleStores().openCount()).isEqualTo(KEPT_OPEN);
+                    NodeModules.calls(admin).everybody();
+                    host.all().forEach(replica -> replica.metrics().getMetrics().values().stream()
+                            .filter(Gauge.class::isInstance)
+                            .forEach(gauge -> ((Gauge<?>) gauge).getValue()));
+                    assertThat(host.idleStores().openCount()).isEqualTo(KEPT_OPEN);
+                });
 
                 checkDeadline(host);
                 loseClosedStores();
