@@ -46,6 +46,9 @@ record PeerService(
             IdleReading idle = shard.time().reading();
             return CompletableFuture.completedFuture(new long[] {idle.index(), idle.loggedMillis(), idle.idleMillis()});
         }
+        if (call.operation() == PeerMessage.Operation.APPLIED) {
+            return CompletableFuture.completedFuture(new long[] {shard.status().appliedIndex(), 0, 0});
+        }
         if (call.operation() == PeerMessage.Operation.EXCESS) {
             return CompletableFuture.supplyAsync(
                     () -> new long[] {shard.retention().excessBytes(), 0, 0}, executors.workers());

@@ -2,14 +2,21 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.health.ProgressWatch;
+import io.quorate.statemachine.shard.health.ProgressWatch.Standstill;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.topology.Role;
 import io.quorate.wal.engine.LogProgress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A log that hangs makes no error, and its leader would hold up the shard: says when it stands still, and when it moves again. */
+/**
+ * Keeps a replica from leading while its log hangs, or while it hangs in an entry that another voter has applied. An entry that hangs on all
+ * voters causes no election, because no other leader would do better.
+ */
 final class StandstillWatch {
     private static final Logger log = LoggerFactory.getLogger(StandstillWatch.class);
     /** Nothing of what waits for the disk, or for the application, moves for so long: longer than any healthy disk takes. */
@@ -17,17 +24,22 @@ final class StandstillWatch {
 
     private final ShardContext shard;
     private final ReplicaHealth health;
-    private final Runnable logStops;
-    private final Runnable logMoves;
+    private final Runnable standDown;
+    private final Runnable standAgain;
     private final ProgressWatch progress;
+    /** The highest index that another voter with data has reported as applied. */
+    private final AtomicLong appliedElsewhere = new AtomicLong(-1);
+
+    private CompletableFuture<?> asking = CompletableFuture.completedFuture(null);
+    private boolean stoodDown;
     private volatile boolean backlog;
 
-    /** @param logMoves called unless the replica is parked, too */
-    StandstillWatch(ShardContext shard, Runnable logStops, Runnable logMoves) {
+    /** @param standAgain called unless the replica is parked, too */
+    StandstillWatch(ShardContext shard, Runnable standDown, Runnable standAgain) {
         this.shard = shard;
         this.health = shard.health();
-        this.logStops = logStops;
-        this.logMoves = logMoves;
+        this.standDown = standDown;
+        this.standAgain = standAgain;
         this.progress = new ProgressWatch(health.engine(), STANDSTILL);
     }
 
@@ -42,26 +54,51 @@ final class StandstillWatch {
         backlog = seen.committed() > seen.applied();
         Optional<ProgressWatch.Finding> now = shard.isClosed() ? Optional.empty() : progress.look(nowNanos, seen);
         Optional<ProgressWatch.Finding> before = health.standsStill(now);
-        if (before.map(ProgressWatch.Finding::what).equals(now.map(ProgressWatch.Finding::what))) {
+        Optional<Standstill> what = now.map(ProgressWatch.Finding::what);
+        String name = shard.node().self() + "/" + shard.descriptor().shard();
+        if (!before.map(ProgressWatch.Finding::what).equals(what)) {
+            now.ifPresentOrElse(
+                    finding -> log.warn("[{}] {}", name, finding.message()), () -> log.info("[{}] moves again", name));
+        }
+        boolean overtaken = what.equals(Optional.of(Standstill.APPLY)) && isOvertaken(seen.applied());
+        boolean unfit = overtaken || what.equals(Optional.of(Standstill.LOG));
+        if (unfit == stoodDown) {
             return;
         }
-        String name = shard.node().self() + "/" + shard.descriptor().shard();
-        now.ifPresentOrElse(
-                finding -> log.warn("[{}] {}", name, finding.message()), () -> log.info("[{}] moves again", name));
-        if (isOfLog(now)) {
-            logStops.run();
-        } else if (isOfLog(before) && !health.isParked()) {
-            logMoves.run();
+        stoodDown = unfit;
+        if (overtaken) {
+            log.warn(
+                    "[{}] another voter has applied the entry that hangs here; this replica does not lead until it moves again",
+                    name);
         }
+        if (unfit) {
+            standDown.run();
+        } else if (!health.isParked()) {
+            standAgain.run();
+        }
+    }
+
+    /** Decides by the answers so far, and asks again if none of them is beyond this replica. A halted replica has stood down already. */
+    private boolean isOvertaken(long applied) {
+        if (health.isParked()) {
+            return false;
+        }
+        boolean overtaken = appliedElsewhere.get() > applied;
+        if (!overtaken && asking.isDone()) {
+            asking = CompletableFuture.allOf(shard.group().peers().stream()
+                    .filter(peer -> peer.role() == Role.VOTER
+                            && !peer.id().equals(shard.node().self()))
+                    .map(peer -> shard.node()
+                            .peers()
+                            .appliedIndex(peer, shard.descriptor().groupId())
+                            .thenAccept(index -> appliedElsewhere.accumulateAndGet(index, Math::max)))
+                    .toArray(CompletableFuture<?>[]::new));
+        }
+        return overtaken;
     }
 
     /** Returns whether committed entries waited to be applied at the last check. */
     boolean hasBacklog() {
         return backlog;
-    }
-
-    private static boolean isOfLog(Optional<ProgressWatch.Finding> finding) {
-        return finding.filter(found -> found.what() == ProgressWatch.Standstill.LOG)
-                .isPresent();
     }
 }

@@ -182,6 +182,11 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
                 .thenApply(answer -> new IdleReading(answer[0], answer[1], answer[2]));
     }
 
+    @Override
+    public CompletableFuture<Long> appliedIndex(Peer peer, UUID group) {
+        return call(peer, PeerMessage.Operation.APPLIED, group, -1).thenApply(answer -> answer[0]);
+    }
+
     /** Builds before the operation answered it as any other failure, with its text. */
     private static boolean isUnknown(Throwable failure) {
         Status status = Status.fromThrowable(failure);

@@ -59,6 +59,11 @@ public interface PeerCalls {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("idle time is not exchanged"));
     }
 
+    /** Asks a member for the index of the last entry that it has applied. Releases up to 0.4 do not know the question. */
+    default CompletableFuture<Long> appliedIndex(Peer peer, UUID group) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException("applied indices are not exchanged"));
+    }
+
     /** The answer to {@link #versions}: each range as its oldest in the upper and its newest in the lower half of a number. */
     static long[] encode(VersionSupport support) {
         return new long[] {pack(support.featureLevels()), pack(support.applyVersions()), 0};

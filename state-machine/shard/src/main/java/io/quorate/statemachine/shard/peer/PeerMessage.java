@@ -30,7 +30,9 @@ public final class PeerMessage {
         /** Answered by the size of a retained log that crowds the disk, or 0. */
         EXCESS,
         /** Answered by an {@link IdleReading}. */
-        IDLE_TIME
+        IDLE_TIME,
+        /** Answered by the index of the last entry that the replica has applied. */
+        APPLIED
     }
 
     /** A question. */
