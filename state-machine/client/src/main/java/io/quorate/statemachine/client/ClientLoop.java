@@ -1,6 +1,7 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.client.core.Append;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.client.core.ShardEvent;
@@ -32,10 +33,14 @@ final class ClientLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
     private static final long TICK_MILLIS = 200;
 
+    /** How often one shard asks for its members. Replies to other requests do not tell that followers have been replaced. */
+    private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     private final ClientConfig config;
     private final ClientBinding binding;
     private final Admission admission;
     private final ClientCounters counters = new ClientCounters();
+    private final KnownAddresses addresses = new KnownAddresses();
     private final EventLoop loop;
     private final Channels channels;
     private final Future<?> ticking;
@@ -50,6 +55,8 @@ final class ClientLoop {
     private List<PendingQuery> doneQueries = new ArrayList<>();
     private int depth;
     private long now;
+    private long refreshAtNanos = System.nanoTime() + REFRESH_NANOS;
+    private int refreshes;
     private boolean closing;
     private volatile Map<String, Long> roundTripNanos = Map.of();
 
@@ -60,15 +67,16 @@ final class ClientLoop {
         this.admission = new Admission(config.maxOutstanding(), config.maxOutstandingBytes());
         this.loop = loop;
         this.channels = new Channels(config, loop, address -> routing.interceptors(address, this::execute));
-        this.ticking = loop.scheduleWithFixedDelay(
-                () -> turn(() -> List.copyOf(connections.values()).forEach(c -> c.tick(now))),
-                TICK_MILLIS,
-                TICK_MILLIS,
-                TimeUnit.MILLISECONDS);
+        this.ticking =
+                loop.scheduleWithFixedDelay(() -> turn(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     ClientConfig config() {
         return config;
+    }
+
+    KnownAddresses addresses() {
+        return addresses;
     }
 
     ClientBinding binding() {
@@ -135,6 +143,20 @@ final class ClientLoop {
             LOG.error("the client failed in a way that it should not; requests end by their deadlines", bug);
         } finally {
             depth--;
+        }
+    }
+
+    private void tick() {
+        List.copyOf(connections.values()).forEach(connection -> connection.tick(now));
+        if (closing || now - refreshAtNanos < 0) {
+            return;
+        }
+        refreshAtNanos = now + REFRESH_NANOS;
+        List<ShardHandle> open = List.copyOf(shards);
+        for (int tried = 0; tried < open.size(); tried++) {
+            if (open.get(Math.floorMod(refreshes++, open.size())).tryRefreshMembers()) {
+                return;
+            }
         }
     }
 
@@ -235,6 +257,7 @@ final class ClientLoop {
         }
         LOG.debug("{}", cause);
         counters.connectionsLost.increment();
+        refreshAtNanos = now; // The node may have been replaced.
         for (ShardHandle shard : List.copyOf(shards)) {
             shard.lost(connection.address(), cause, groups);
         }

@@ -58,7 +58,11 @@ final class ShardHandle implements ShardClient {
         this.ordered = ordered;
         this.config = loop.config();
         this.core = new ShardCore(
-                id.value(), config.seeds(), config.writerSettings().withOrdered(ordered), new SplittableRandom());
+                id.value(),
+                config.seeds(),
+                loop.addresses(),
+                config.writerSettings().withOrdered(ordered),
+                new SplittableRandom());
         this.timer = new WakeTimer(loop, () -> step(new ShardEvent.Tick()));
     }
 
@@ -257,6 +261,13 @@ final class ShardHandle implements ShardClient {
             }
         }
         return sent;
+    }
+
+    /** Asks the leader for the shard's members. A shard without a known leader is searching, or has not been used. */
+    boolean tryRefreshMembers() {
+        Optional<String> leader = core.leader().filter(known -> !closed);
+        leader.ifPresent(this::locate);
+        return leader.isPresent();
     }
 
     private void locate(String address) {

@@ -59,7 +59,11 @@ final class LeaderSearch {
     /** Addresses remembered beyond the seeds. */
     private static final int MAX_LEARNED = 64;
 
+    /** How long a search waits for any answer before it asks the addresses that other shards have learned. */
+    private static final long FALLBACK_NANOS = 250_000_000;
+
     private final Set<String> seeds;
+    private final KnownAddresses cluster;
     private final Backoff backoff;
     private final RandomGenerator random;
     private final Map<String, Node> nodes = new LinkedHashMap<>();
@@ -92,6 +96,12 @@ final class LeaderSearch {
     private int rounds;
 
     LeaderSearch(Collection<String> seeds, Backoff backoff, RandomGenerator random) {
+        this(seeds, new KnownAddresses(), backoff, random);
+    }
+
+    /** @param cluster shared by all shards of a client */
+    LeaderSearch(Collection<String> seeds, KnownAddresses cluster, Backoff backoff, RandomGenerator random) {
+        this.cluster = cluster;
         this.seeds = new LinkedHashSet<>(seeds);
         this.backoff = backoff;
         this.random = random;
@@ -175,6 +185,9 @@ final class LeaderSearch {
         }
         askAtNanos = now + waitNanos(rounds);
         rounds++;
+        if (isDeserted(now)) {
+            cluster.newestFirst().forEach(this::learn);
+        }
         List<String> due = new ArrayList<>();
         nodes.forEach((address, node) -> {
             if (!node.asked) {
@@ -183,6 +196,15 @@ final class LeaderSearch {
             }
         });
         return due;
+    }
+
+    /** Returns true if none of this shard's addresses leads to a node of the cluster. */
+    private boolean isDeserted(long now) {
+        boolean waits = now - askingSinceNanos < FALLBACK_NANOS;
+        return nodes.values().stream()
+                .allMatch(node -> node.standing == Standing.UNREACHABLE
+                        || node.standing == Standing.WRONG_CLUSTER
+                        || node.standing == Standing.UNKNOWN && !waits);
     }
 
     /** When {@link #due} has something to say next; empty if no question is pending. */
@@ -296,6 +318,7 @@ final class LeaderSearch {
         }
         boolean known = true;
         for (Peer peer : location.peers()) {
+            cluster.add(peer.address());
             known &= learn(peer.address());
         }
         return known;

@@ -41,10 +41,20 @@ public final class ShardCore {
      * @param random for jitter
      */
     public ShardCore(String shard, Collection<String> seeds, WriterSettings settings, RandomGenerator random) {
+        this(shard, seeds, new KnownAddresses(), settings, random);
+    }
+
+    /** Creates a core that shares the addresses that it learns with the other shards of its client. */
+    public ShardCore(
+            String shard,
+            Collection<String> seeds,
+            KnownAddresses cluster,
+            WriterSettings settings,
+            RandomGenerator random) {
         if (seeds.isEmpty()) {
             throw new IllegalArgumentException("no address to begin with");
         }
-        this.search = new LeaderSearch(seeds, settings.backoff(), random);
+        this.search = new LeaderSearch(seeds, cluster, settings.backoff(), random);
         this.writer = new WriterCore(shard, settings, search, random);
         this.reader = new ReaderCore(shard, settings, search, random);
     }

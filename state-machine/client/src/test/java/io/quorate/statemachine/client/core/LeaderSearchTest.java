@@ -108,4 +108,19 @@ class LeaderSearchTest {
         }
         return asked;
     }
+
+    @Example
+    void theAddressesThatAnotherShardHasLearnedAreAskedOnlyIfNoOwnOneAnswers() {
+        KnownAddresses cluster = new KnownAddresses();
+        cluster.add("other:1");
+        LeaderSearch search = new LeaderSearch(List.of(NODE), cluster, new Backoff(MILLI, MILLI), new Random(1));
+        search.want(0);
+        assertThat(search.due(0)).containsExactly(NODE);
+        search.located(NODE, NOBODY_LEADS, 0);
+        assertThat(search.due(1_000 * MILLI)).containsExactly(NODE);
+
+        search.lost(NODE, "refused", 1_000 * MILLI);
+
+        assertThat(search.due(2_000 * MILLI)).containsExactly(NODE, "other:1");
+    }
 }

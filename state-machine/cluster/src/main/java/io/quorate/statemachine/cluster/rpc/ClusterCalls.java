@@ -5,6 +5,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.client.core.SeedPoll;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -79,6 +80,8 @@ public final class ClusterCalls implements AutoCloseable {
     private final Map<String, CompletableFuture<NodeStatus>> questions = new ConcurrentHashMap<>();
     /** Nodes that answered before: asked together with the seeds. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
+    /** All that nodes have named. They are asked only if none of the others answers, because many may have been removed. */
+    private final KnownAddresses named = new KnownAddresses();
     /** What is wrong with nodes is told once, however often they are tried. */
     private final Set<String> told = ConcurrentHashMap.newKeySet();
 
@@ -239,8 +242,9 @@ public final class ClusterCalls implements AutoCloseable {
                 .exceptionally(silent -> null)
                 .completeOnTimeout(null, SeedPoll.GENERATION_GRACE_NANOS, TimeUnit.NANOSECONDS)
                 .join();
-        return new NodeWalk(address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted))
-                .thenApply(status -> newest.note(binding.checked(address, status.cluster(), status))));
+        return new NodeWalk(
+                named, address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted))
+                        .thenApply(status -> newest.note(binding.checked(address, status.cluster(), status))));
     }
 
     private CompletableFuture<NodeStatus> askStatus(String address, StatusRequest wanted) {

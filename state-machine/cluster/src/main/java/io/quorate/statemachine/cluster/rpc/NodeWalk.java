@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.rpc;
 
 import io.quorate.statemachine.access.PermissionDeniedException;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.service.AdminException;
@@ -29,6 +30,7 @@ final class NodeWalk {
     private static final int AT_ONCE = 32;
 
     private final Function<String, CompletableFuture<NodeStatus>> question;
+    private final KnownAddresses named;
     private final Map<String, NodeStatus> statuses = new TreeMap<>();
     private final Map<String, AdminException> silent = new TreeMap<>();
     private final Set<String> seen = new TreeSet<>();
@@ -41,7 +43,8 @@ final class NodeWalk {
     private record Answer(String address, NodeStatus status, Throwable failure) {}
 
     /** @param question asks the node at an address for its status; ends by itself, with an {@link AdminException} if it fails */
-    NodeWalk(Function<String, CompletableFuture<NodeStatus>> question) {
+    NodeWalk(KnownAddresses named, Function<String, CompletableFuture<NodeStatus>> question) {
+        this.named = named;
         this.question = question;
     }
 
@@ -77,14 +80,17 @@ final class NodeWalk {
             }
         }
         addresses.forEach(this::visit);
-        while (askMore()) {
+        while (askMore() || statuses.isEmpty() && askNamed()) {
             Answer answer = take();
             if (answer.failure() != null) {
                 silent.put(answer.address(), reason(answer));
                 continue;
             }
             statuses.put(answer.address(), answer.status());
-            addressesIn(answer.status()).forEach(this::visit);
+            for (String address : addressesIn(answer.status())) {
+                named.add(address);
+                visit(address);
+            }
             Optional<T> found = wanted.apply(answer.address(), answer.status());
             if (found.isPresent()) {
                 return found;
@@ -105,6 +111,12 @@ final class NodeWalk {
         if (seen.add(address)) {
             waiting.add(address);
         }
+    }
+
+    /** Falls back on the addresses that earlier walks have heard of. Returns whether an answer is to come. */
+    private boolean askNamed() {
+        named.newestFirst().forEach(this::visit);
+        return askMore();
     }
 
     /** Returns whether an answer is to come. */

@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.client.core.KnownAddresses;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -19,7 +20,8 @@ class NodeWalkTest {
     private static final String PEER = "n.00000000deadbeef";
     private final Map<String, CompletableFuture<NodeStatus>> answers = new TreeMap<>();
     private final List<String> asked = new ArrayList<>();
-    private final NodeWalk walk = new NodeWalk(address -> {
+    private final KnownAddresses named = new KnownAddresses();
+    private final NodeWalk walk = new NodeWalk(named, address -> {
         asked.add(address);
         return answers.get(address);
     });
@@ -106,5 +108,15 @@ class NodeWalkTest {
         assertThat(find(List.of("b:1"), "a:1")).as("known").hasValue("a:1");
         assertThat(find(List.of("b:1"), "b:1")).hasValue("b:1");
         assertThat(asked).containsExactly("a:1", "b:1");
+    }
+
+    @Test
+    void nodesThatEarlierWalksHeardOfAreAskedIfNoOtherAnswers() {
+        named.add("b:1");
+        isDown("a:1");
+        answers("b:1", "c:1");
+        answers("c:1");
+        assertThat(find(List.of("a:1"), "c:1")).hasValue("c:1");
+        assertThat(named.newestFirst()).containsExactly("c:1", "b:1");
     }
 }
