@@ -80,7 +80,7 @@ public final class PromptAppenders implements RpcType {
         private final EntryStream stream;
         private final CommitNotices notices;
         private final RemovalDelay removal;
-        private final ForgottenEntries forgotten = new ForgottenEntries();
+        private final ForgottenEntries forgotten;
         private final AwaitForSignal signal;
         private final SharedHeartbeats heartbeats;
         private final Led led;
@@ -126,6 +126,7 @@ public final class PromptAppenders implements RpcType {
                     division.getInfo().getCurrentTerm());
             this.recorded = RaftView.toPeer(follower.getPeer());
             this.addresses = shard.node().addresses();
+            this.forgotten = ForgottenEntries.of(shard, recorded);
             boolean metadata = shard.state().descriptor().shard().equals(ShardId.METADATA);
             this.spacing = new HeartbeatSpacing(
                     metadata ? () -> 0 : heartbeats::spacingMillis,
