@@ -31,6 +31,7 @@ public record RecoveryResult(RecoveryPlan plan, Map<ShardId, Rebuilt> rebuilt, M
     /** Returns true if every shard serves without the lost nodes. */
     public boolean isComplete() {
         return failures.isEmpty()
-                && plan.shards(ShardRecovery.Treatment.NO_SURVIVOR).isEmpty();
+                && plan.shards(ShardRecovery.Treatment.NO_SURVIVOR).isEmpty()
+                && plan.shards(ShardRecovery.Treatment.DAMAGED).isEmpty();
     }
 }

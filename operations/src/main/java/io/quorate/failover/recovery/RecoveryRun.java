@@ -228,7 +228,10 @@ final class RecoveryRun {
                         || shard.treatment() != Treatment.NONE
                         || mayLack && census.remainsOf(shard.name()).recorded().isEmpty())
                 .filter(shard -> shard.treatment() == Treatment.REBUILD
-                        || metadataRebuilt && shard.treatment() == Treatment.NO_SURVIVOR && !isRecorded(shard.shard())
+                        || metadataRebuilt
+                                && Set.of(Treatment.NO_SURVIVOR, Treatment.DAMAGED)
+                                        .contains(shard.treatment())
+                                && !isRecorded(shard.shard())
                         || !census.remainsOf(shard.name()).current().isEmpty())
                 .toList();
         List<SkipRecord> skips = nodes.stream()

@@ -188,11 +188,21 @@ final class Survivors {
         List<ShardRecovery> decided = new ArrayList<>(List.of(decideMetadata()));
         shards.forEach((name, remains) -> {
             if (!name.equals(ShardId.METADATA)) {
-                decided.add(remains.decide(addresses));
+                decided.add(withDamaged(remains.decide(addresses)));
             }
         });
         silent.addAll(fenced);
         return new RecoveryPlan(named, silent, addresses.keySet(), decided);
+    }
+
+    /** A damaged replica is closed and so no survivor, but most of its data can usually be read. */
+    private ShardRecovery withDamaged(ShardRecovery plan) {
+        List<NodeId> damaged = inventories.keySet().stream()
+                .filter(peer -> inventories.get(peer).damaged().contains(plan.name())
+                        && !plan.shard().isWitness(peer))
+                .map(PeerId::node)
+                .toList();
+        return plan.treatment() == Treatment.NO_SURVIVOR && !damaged.isEmpty() ? plan.salvagedFrom(damaged) : plan;
     }
 
     private ShardRecovery decideMetadata() {

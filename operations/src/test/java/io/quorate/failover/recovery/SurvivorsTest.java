@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.failover.recovery.plan.RecoveryPlan;
+import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.authority.ShardFact;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
@@ -24,6 +25,7 @@ import io.quorate.wal.recovery.SurvivingReplica;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -59,6 +61,7 @@ class SurvivorsTest {
         private final Peer self;
         private final List<SurvivingReplica> replicas = new ArrayList<>();
         private final Map<ShardId, ShardFact> facts = new HashMap<>();
+        private final Set<ShardId> damaged = new HashSet<>();
         private List<Peer> book = List.of();
         private String members = "";
         private String removed = "";
@@ -109,7 +112,8 @@ class SurvivorsTest {
                     ids(fenced),
                     Set.of(),
                     intent,
-                    outdated ? Optional.empty() : Optional.of(knowledge));
+                    outdated ? Optional.empty() : Optional.of(knowledge),
+                    damaged);
             return new NodeReport(
                     self.id(),
                     self.address(),
@@ -213,5 +217,20 @@ class SurvivorsTest {
         lost.fenced = "13";
         assertThatThrownBy(() -> plan("23", survivor, lost))
                 .hasMessageContaining("each been recovered without the other");
+    }
+
+    @Test
+    void aShardWithADamagedSurvivorIsToBeSalvagedAndNotRemoved() {
+        Node node = new Node(1).serves("meta", "123").knows("orders", 1, "123");
+        assertThat(plan("23", node).shards(Treatment.NO_SURVIVOR)).hasSize(1);
+
+        node.damaged.add(new ShardId("orders"));
+
+        assertThat(plan("23", node).shards(Treatment.NO_SURVIVOR)).isEmpty();
+        assertThat(plan("23", node).shards(Treatment.DAMAGED).get(0).warnings())
+                .singleElement()
+                .asString()
+                .contains("quorate salvage rebuild orders")
+                .doesNotContain("remove");
     }
 }

@@ -54,6 +54,7 @@ final class RecoveryReport {
                                 .map(peer -> peer.id().node() + " (" + word(peer.role()) + ")"));
             case BLOCKED -> "lost its majority, and cannot be recovered now";
             case NO_SURVIVOR -> "has no survivor";
+            case DAMAGED -> "has no undamaged survivor";
         };
     }
 
@@ -77,6 +78,8 @@ final class RecoveryReport {
                         + Failures.plain(result.failures().get(shard.name())));
             } else if (shard.treatment() == Treatment.NO_SURVIVOR) {
                 lines.add(name + " is lost: " + shard.warnings().get(0));
+            } else if (shard.treatment() == Treatment.DAMAGED) {
+                lines.add(name + " is still down: " + shard.warnings().get(0));
             } else if (shard.treatment() == Treatment.REBUILD
                     && shard.name().equals(ShardId.METADATA)
                     && !shard.warnings().isEmpty()

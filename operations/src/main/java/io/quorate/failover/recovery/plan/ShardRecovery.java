@@ -1,5 +1,6 @@
 package io.quorate.failover.recovery.plan;
 
+import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
@@ -28,7 +29,9 @@ public record ShardRecovery(Treatment treatment, ShardDescriptor shard, List<Cop
         /** It lost its majority, and a survivor's log cannot be read now. It is left as it is. */
         BLOCKED,
         /** No survivor has its data. It is left as it is. */
-        NO_SURVIVOR
+        NO_SURVIVOR,
+        /** Only damaged replicas have its data. It is left as it is, to be rebuilt from them afterwards. */
+        DAMAGED
     }
 
     /**
@@ -42,6 +45,16 @@ public record ShardRecovery(Treatment treatment, ShardDescriptor shard, List<Cop
     public ShardRecovery {
         copies = List.copyOf(copies);
         warnings = List.copyOf(warnings);
+    }
+
+    /** Returns the plan for a shard without a sound survivor, of which these nodes have damaged replicas. */
+    public ShardRecovery salvagedFrom(List<NodeId> damaged) {
+        return new ShardRecovery(
+                Treatment.DAMAGED,
+                shard,
+                copies,
+                List.of("only damaged replicas survive, on " + damaged
+                        + "; after the recovery, run 'quorate salvage rebuild " + name() + "'"));
     }
 
     /** Returns the shard's name. */

@@ -27,6 +27,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.recovery.SurvivingReplica;
 import io.quorate.wal.stripe.chunk.NodeChunks;
@@ -151,7 +152,10 @@ public final class RecoveryOperations implements NodeModule {
                 fenced,
                 replicas.reachable(suspects),
                 intent(),
-                Optional.of(knowledge));
+                Optional.of(knowledge),
+                node.shards().damaged().reasons().keySet().stream()
+                        .map(ShardId::new)
+                        .collect(Collectors.toSet()));
     }
 
     /** A node that joined after a recovery knows of it only from the facts. */
