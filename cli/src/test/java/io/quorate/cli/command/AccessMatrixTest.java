@@ -95,7 +95,7 @@ class AccessMatrixTest {
             backup.place.allows backup.place.mark backup.place.check backup.place.find backup.place.list backup.place.delete
             backup.schedule.confirm backup.schedule.lapse backup.schedule.keep
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
-            nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss routes.change cluster.join cluster.seed cluster.claim
+            nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss node.space routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal
             shard.open shard.lead shard.close shard.promote shard.demote shard.fork shard.held shard.banPromotion peer.put peer.remove leader.transfer
             handOver.plan handOver.swap handOver.state handOver.demote handOver.inherit handOver.keys handOver.trims

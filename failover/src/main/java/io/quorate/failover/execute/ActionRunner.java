@@ -10,6 +10,7 @@ import io.quorate.failover.plan.FailoverLedger;
 import io.quorate.failover.plan.PlannerInput;
 import io.quorate.failover.plan.RebalanceForecast;
 import io.quorate.failover.plan.ShardConfiguration;
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
@@ -175,6 +176,12 @@ final class ActionRunner implements AutoCloseable {
         if (!found.equals(target.id())) {
             throw new AdminException(
                     AdminError.UNKNOWN_PEER, found + " answers at " + target.address() + " instead of " + target.id());
+        }
+        if (expected().on(target.id().node()).isEmpty()) {
+            // The planner withdraws an addition that has failed, and then chooses another node.
+            new DiskRoom(calls).objection(expected().shard(), target).ifPresent(objection -> {
+                throw new AdminException(AdminError.DISK_FULL, objection);
+            });
         }
         conclude(
                 open,

@@ -4,6 +4,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.Zones;
+import io.quorate.topology.plan.ReplacementCandidate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,9 +53,8 @@ final class ReplicaSpread {
 
     private record Option(Shard shard, Load from, Load to, boolean improvesZones) {
 
-        /** A replica needs room for compactions and a second checkpoint. */
         boolean fits() {
-            return 2 * (to.incomingBytes + shard.sizeBytes) <= to.node.spareBytes;
+            return ReplacementCandidate.hasRoom(to.node.spareBytes, to.incomingBytes + shard.sizeBytes);
         }
     }
 

@@ -41,7 +41,10 @@ final class SnapshotFetch {
         }
         Path directory = parts.files().newIncoming();
         CheckpointDownload started = new CheckpointDownload(
-                parts.files().group(), request -> parts.transport().call(address, request, CALL_TIMEOUT), directory);
+                parts.files().group(),
+                request -> parts.transport().call(address, request, CALL_TIMEOUT),
+                directory,
+                parts.store().room());
         download = Optional.of(started);
         return CompletableFuture.supplyAsync(
                 () -> {

@@ -1,5 +1,6 @@
 package io.quorate.failover.repair;
 
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -186,7 +187,7 @@ public final class ClusterRepair {
     /** Returns nothing if the refill of a replica or of a node restores the voter anyway. */
     private Optional<Task> vacant(ShardCondition shard, Census census, List<Task> others) {
         ShardId id = new ShardId(shard.name());
-        VacancyPlan plan = VacancyPlan.of(shard, census, targets);
+        VacancyPlan plan = planVacancy(shard, census);
         Set<NodeId> listed = shard.listed().stream()
                 .flatMap(record -> record.descriptor().peers().stream())
                 .map(peer -> peer.id().node())
@@ -328,12 +329,17 @@ public final class ClusterRepair {
                 return new Result(
                         task, true, "it has all its voters again" + (added.isEmpty() ? "" : ", with " + added));
             }
-            VacancyPlan plan = VacancyPlan.of(shard.get(), census, targets);
+            VacancyPlan plan = planVacancy(shard.get(), census);
             if (plan.target().isEmpty() || !added.add(plan.target().get().id().node())) {
                 return new Result(task, false, plan.obstacle().orElse("another caller keeps changing its members"));
             }
             admit(shard.get().leader().orElseThrow(), plan);
         }
+    }
+
+    private VacancyPlan planVacancy(ShardCondition shard, Census census) {
+        DiskRoom room = new DiskRoom(calls);
+        return VacancyPlan.of(shard, census, targets, peer -> room.objection(new ShardId(shard.name()), peer));
     }
 
     /** Each step is conditional on the members that were seen, so that two callers cannot fill one place twice. */

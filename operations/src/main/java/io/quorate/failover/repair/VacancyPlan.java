@@ -8,9 +8,11 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.plan.ReplacementCandidate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
@@ -20,8 +22,16 @@ import java.util.stream.Collectors;
  * @param target empty if there is an obstacle
  */
 record VacancyPlan(Optional<NodeId> successor, Optional<Peer> target, Optional<String> obstacle) {
-    /** Chooses the intended successor unless it is lost or drained, and otherwise the node that keeps the zones apart best. */
-    static VacancyPlan of(ShardCondition shard, Census census, ClusterRepair.Targets targets) {
+    /**
+     * Chooses the intended successor unless it is lost or drained, and otherwise the node with room that keeps the zones apart best.
+     *
+     * @param lackOfRoom returns why a node's disk cannot take the replica
+     */
+    static VacancyPlan of(
+            ShardCondition shard,
+            Census census,
+            ClusterRepair.Targets targets,
+            Function<Peer, Optional<String>> lackOfRoom) {
         List<Peer> members =
                 shard.members().stream().map(ShardCondition.Member::peer).toList();
         List<NodeId> voters = members.stream()
@@ -48,18 +58,26 @@ record VacancyPlan(Optional<NodeId> successor, Optional<Peer> target, Optional<S
                             + ", which was to take the place, does not serve; start it, or give the place to another with"
                             + " 'quorate peers add " + shard.name() + " HOST:PORT'"));
         }
-        Optional<Peer> target = intended.filter(node -> targets.takes(node) || isAmong(members, node))
-                .or(() -> best(members, voters, census, targets))
-                .map(node -> node.as(role));
+        Optional<NodeRecord> chosen = intended.filter(node -> targets.takes(node) || isAmong(members, node));
+        if (chosen.isPresent()) {
+            return new VacancyPlan(successor, Optional.of(chosen.get().as(role)), Optional.empty());
+        }
+        List<String> objections = new ArrayList<>();
+        for (NodeRecord node : ranked(members, voters, census, targets)) {
+            Optional<String> objection = lackOfRoom.apply(node.as(role));
+            if (objection.isEmpty()) {
+                return new VacancyPlan(successor, Optional.of(node.as(role)), Optional.empty());
+            }
+            objections.add(objection.get());
+        }
+        String cause = objections.isEmpty() ? "" : " (" + String.join("; ", objections) + ")";
         return new VacancyPlan(
                 successor,
-                target,
-                target.isPresent()
-                        ? Optional.empty()
-                        : Optional.of("no node is free to take the place; add one with 'quorate nodes add'"));
+                Optional.empty(),
+                Optional.of("no node is free to take the place" + cause + "; add one with 'quorate nodes add'"));
     }
 
-    private static Optional<NodeRecord> best(
+    private static List<NodeRecord> ranked(
             List<Peer> members, List<NodeId> voters, Census census, ClusterRepair.Targets targets) {
         List<NodeRecord> nodes = census.registered().orElse(List.of());
         Map<NodeId, NodeRecord> free = nodes.stream()
@@ -74,8 +92,8 @@ record VacancyPlan(Optional<NodeId> successor, Optional<Peer> target, Optional<S
                 .map(NodeRecord::zone)
                 .toList();
         return ReplacementCandidate.rank(candidates, zones).stream()
-                .findFirst()
-                .map(candidate -> free.get(candidate.node()));
+                .map(candidate -> free.get(candidate.node()))
+                .toList();
     }
 
     private static boolean isAmong(List<Peer> members, NodeRecord node) {

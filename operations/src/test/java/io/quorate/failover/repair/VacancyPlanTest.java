@@ -21,6 +21,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -48,7 +49,9 @@ class VacancyPlanTest {
         return AdminJson.read(json, NodeStatus.class);
     }
 
-    private static VacancyPlan plan(Targets targets, int... answering) {
+    private final Set<NodeId> full = new HashSet<>();
+
+    private VacancyPlan plan(Targets targets, int... answering) {
         List<Peer> voters = List.of(peer(1, Role.VOTER), peer(2, Role.VOTER));
         ShardRecord record = new ShardRecord(
                         new ShardDescriptor(
@@ -68,7 +71,11 @@ class VacancyPlanTest {
                         .mapToObj(node -> NodeRecord.of(peer(node, Role.VOTER).id(), "127.0.0.1:700" + node))
                         .toList()),
                 Optional.of(List.of(record)));
-        return VacancyPlan.of(new ShardCondition("s", Optional.of(record), List.of(), members, 3), census, targets);
+        return VacancyPlan.of(
+                new ShardCondition("s", Optional.of(record), List.of(), members, 3),
+                census,
+                targets,
+                peer -> Optional.of(peer.id().node()).filter(full::contains).map(node -> node + " is full"));
     }
 
     @Test
@@ -88,5 +95,15 @@ class VacancyPlanTest {
                         .obstacle()
                         .orElseThrow())
                 .contains("no node is free");
+    }
+
+    @Test
+    void aNodeWithoutRoomIsPassedOverAndNamed() {
+        Targets targets = new Targets(Set.of(node(4)), Set.of(), Set.of());
+        full.add(node(5));
+        assertThat(plan(targets, 1, 2, 5, 6).target()).contains(peer(6, Role.WITNESS));
+
+        full.add(node(6));
+        assertThat(plan(targets, 1, 2, 5, 6).obstacle().orElseThrow()).contains("n5 is full; n6 is full");
     }
 }

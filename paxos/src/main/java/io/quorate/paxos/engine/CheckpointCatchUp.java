@@ -56,7 +56,8 @@ final class CheckpointCatchUp {
         CheckpointDownload started = new CheckpointDownload(
                 group,
                 request -> engine.network().call(fetch.from(), request, CHUNK_TIMEOUT),
-                engine.incoming().resolve(UUID.randomUUID().toString()));
+                engine.incoming().resolve(UUID.randomUUID().toString()),
+                engine.node().room());
         download = started;
         engine.threads().downloads().execute(() -> {
             try {

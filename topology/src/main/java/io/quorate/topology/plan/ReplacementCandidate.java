@@ -36,6 +36,16 @@ public record ReplacementCandidate(NodeId node, String zone, boolean spare, int 
                 .toList();
     }
 
+    /**
+     * Returns true if a node may be chosen for further replicas. Each needs room for compactions and a second checkpoint.
+     *
+     * @param spareBytes how much the node can take without coming near its disk reserve
+     * @param incomingBytes the size of all replicas that it is to receive
+     */
+    public static boolean hasRoom(long spareBytes, long incomingBytes) {
+        return 2 * incomingBytes <= spareBytes;
+    }
+
     /** Returns true if the shard is spread at least as well with this node as with the member that leaves. */
     public boolean keepsZonesApart(String leavingZone, Collection<String> stayingZones) {
         return apartFrom(stayingZones).compare(zone, leavingZone) <= 0;

@@ -34,6 +34,11 @@ public interface EngineContext {
 
     PeerTransport transport();
 
+    /** Returns the limit for checkpoints that the engine receives. */
+    default CopyRoom room() {
+        return CopyRoom.UNLIMITED;
+    }
+
     /** Returns the owner of which the engine takes a {@linkplain ThreadOwner#child child}. A context without a node has none to share. */
     default ThreadOwner threads() {
         return new ThreadOwner();

@@ -72,6 +72,11 @@ public interface ReplicaStore extends Closeable {
     /** Returns why the node's disk takes no more entries, if it is nearly full. */
     Optional<String> diskFull();
 
+    /** Returns the limit for checkpoints that this replica receives. */
+    default CopyRoom room() {
+        return CopyRoom.UNLIMITED;
+    }
+
     /** Returns true if deletions may still be logged while the disk is nearly full. */
     default boolean takesDeletions() {
         return false;

@@ -1,5 +1,6 @@
 package io.quorate.wal.transfer;
 
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
@@ -25,12 +26,15 @@ public final class CheckpointDownload {
     private final UUID group;
     private final Function<Bytes, CompletableFuture<Bytes>> peer;
     private final Path directory;
+    private final CopyRoom room;
     private volatile CompletableFuture<Bytes> awaited = CompletableFuture.completedFuture(Bytes.EMPTY);
     private volatile long receivedBytes;
     private volatile boolean cancelled;
 
     /** @param directory where the checkpoint is put; it must not exist */
-    public CheckpointDownload(UUID group, Function<Bytes, CompletableFuture<Bytes>> peer, Path directory) {
+    public CheckpointDownload(
+            UUID group, Function<Bytes, CompletableFuture<Bytes>> peer, Path directory, CopyRoom room) {
+        this.room = room;
         this.group = group;
         this.peer = peer;
         this.directory = directory;
@@ -72,9 +76,11 @@ public final class CheckpointDownload {
         Part part = offer.files().get(number);
         Path file = directory.resolve(part.name());
         Files.createDirectories(file.getParent());
+        long totalBytes = offer.files().stream().mapToLong(Part::sizeBytes).sum();
         try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
             long offset = 0;
             while (offset < part.sizeBytes()) {
+                room.require(totalBytes - receivedBytes);
                 Bytes chunk = ask(new CheckpointRequest(Step.READ, group, offer.id(), number, offset), ATTEMPTS);
                 if (chunk.isEmpty() || chunk.length() > part.sizeBytes() - offset) {
                     throw new IOException("a chunk of " + chunk.length() + " bytes does not fit at offset " + offset

@@ -3,6 +3,7 @@ package io.quorate.wal.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
@@ -33,6 +34,7 @@ class CheckpointDownloadTest {
     private final byte[] large = new byte[2 * CheckpointSender.CHUNK_BYTES + 5];
     private final List<Long> sent = new ArrayList<>();
     private CheckpointSender sender;
+    private CopyRoom room = CopyRoom.UNLIMITED;
     private int calls;
 
     @BeforeEach
@@ -69,7 +71,8 @@ class CheckpointDownloadTest {
                         return CompletableFuture.failedFuture(e);
                     }
                 },
-                root.resolve("in"));
+                root.resolve("in"),
+                room);
     }
 
     @Test
@@ -118,5 +121,21 @@ class CheckpointDownloadTest {
             Bytes cut = whole.slice(0, length);
             assertThatThrownBy(() -> CheckpointOffer.decode(cut)).isInstanceOf(CorruptFormatException.class);
         }
+    }
+
+    @Test
+    void aCopyThatNoLongerFitsEndsAndLeavesNothing() {
+        List<Long> required = new ArrayList<>();
+        room = bytes -> {
+            required.add(bytes);
+            if (required.size() == 2) {
+                throw new IOException("no room");
+            }
+        };
+
+        assertThatThrownBy(() -> download(call -> false).run(0)).hasMessage("no room");
+
+        assertThat(required).containsExactly((long) large.length, (long) large.length - CheckpointSender.CHUNK_BYTES);
+        assertThat(root.resolve("in")).doesNotExist();
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -39,6 +40,7 @@ final class EvacuationSurvey {
 
     private final ClusterAdmin admin;
     private final NodeId node;
+    private final DiskRoom room;
     private final Predicate<List<NodeId>> waitsFor;
     private final Map<NodeId, NodeRecord> nodes = new TreeMap<>();
     private final List<ShardRecord> shards = new ArrayList<>();
@@ -52,6 +54,7 @@ final class EvacuationSurvey {
         this.waitsFor = waitsFor;
         this.admin = admin;
         this.node = node;
+        this.room = new DiskRoom(admin.calls());
         admin.calls().nodes(admin.calls().deadline()).forEach(record -> nodes.put(record.node(), record));
         shards.addAll(admin.calls().shards(admin.calls().deadline()));
         // Every later step needs the metadata shard, so it regains its redundancy first.
@@ -195,12 +198,14 @@ final class EvacuationSurvey {
                 .map(peer -> peer.id().node())
                 .filter(other -> !other.equals(node) && answers(other))
                 .findFirst()
-                .orElseGet(() -> best(members, seen.leaving().role(), spares, excluded));
+                .orElseGet(() -> best(seen, members, spares, excluded));
+        room.plan(seen.shard().shard(), nodes.get(target).as(seen.leaving().role()));
         load.merge(target, 1, Integer::sum);
         return nodes.get(target);
     }
 
-    private NodeId best(List<Peer> members, Role role, Set<NodeId> spares, Set<NodeId> excluded) {
+    private NodeId best(Replica replica, List<Peer> members, Set<NodeId> spares, Set<NodeId> excluded) {
+        Role role = replica.leaving().role();
         List<String> stayingZones = members.stream()
                 .filter(peer -> peer.role().votes() && !peer.id().node().equals(node))
                 .map(peer -> Optional.ofNullable(nodes.get(peer.id().node()))
@@ -221,16 +226,24 @@ final class EvacuationSurvey {
                 .map(ReplacementCandidate::node)
                 .toList();
         awaitAny(ranked);
-        return ranked.stream()
-                .filter(this::answers)
-                .findFirst()
-                .orElseThrow(() -> new AdminException(
-                        AdminError.NO_TARGET,
-                        (eligible.stream().map(ReplacementCandidate::node).noneMatch(this::answers)
-                                        ? "every other node is a member already, down, drained or in maintenance"
-                                        : "every available node would put more voters into one zone")
-                                + (ranked.isEmpty() ? "; " : "; start " + ranked.get(0) + ", or ")
-                                + "add a node with 'quorate nodes add'"));
+        List<String> objections = new ArrayList<>();
+        for (NodeId candidate : ranked.stream().filter(this::answers).toList()) {
+            Optional<String> objection =
+                    room.objection(replica.shard().shard(), nodes.get(candidate).as(role));
+            if (objection.isEmpty()) {
+                return candidate;
+            }
+            objections.add(objection.get());
+        }
+        String cause = eligible.stream().map(ReplacementCandidate::node).noneMatch(this::answers)
+                ? "every other node is a member already, down, drained or in maintenance"
+                : "every available node would put more voters into one zone";
+        throw new AdminException(
+                AdminError.NO_TARGET,
+                (objections.isEmpty()
+                                ? cause + (ranked.isEmpty() ? "; " : "; start " + ranked.get(0) + ", or ")
+                                : String.join("; ", objections) + "; free some space, or ")
+                        + "add a node with 'quorate nodes add'");
     }
 
     /** Asks the nodes again if none of them answered, since they may have returned after the survey. */

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.LeaderSpread;
@@ -205,6 +206,9 @@ final class MemberChanges {
         }
         ShardDescriptor descriptor = descriptorOf(leader);
         new EngineChecks(calls).checkJoining(descriptor, leader.peers(), peer, deadline);
+        if (present.isEmpty()) {
+            new DiskRoom(calls).requireForCopy(shard, peer);
+        }
         // before it can apply anything; also where it is a member by an earlier call that was broken off
         skips.tell(descriptor, peer, deadline);
         if (vote && present.isPresent() && present.get().role() == Role.VOTER) {

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node;
 
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
@@ -183,6 +184,10 @@ final class RosterChanges {
 
     private void add(Peer peer, Optional<NodeId> replaces, boolean mayLoseWrites) {
         new EngineChecks(calls).checkJoining(shard, shard.peers(), peer, calls.deadline());
+        if (shard.peers().stream()
+                .noneMatch(member -> member.id().node().equals(peer.id().node()))) {
+            new DiskRoom(calls).requireForCopy(shard.shard(), peer);
+        }
         ReplicaRoster roster = decide(
                 new MemberOps.Edit(Optional.of(peer), replaces, Optional.empty(), Optional.empty()), mayLoseWrites);
         try {

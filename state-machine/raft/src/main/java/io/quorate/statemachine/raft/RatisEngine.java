@@ -103,6 +103,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
+        sync.limitSnapshots(host.room());
         this.groups = new RatisGroups(this::server, calls, host.threads());
         this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
         RatisSettings settings = config.raft();

@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionRange;
 import io.quorate.wal.membership.MemberState;
 import io.quorate.wal.stripe.chunk.ChunkUse;
@@ -42,6 +43,10 @@ public final class NodeOps {
     public static final AdminOperation<Empty, Formed> MARK_FORMED =
             change("nodes.markFormed", Empty.class, Formed.class);
 
+    /** Any node answers it, from release 0.5 on. */
+    public static final AdminOperation<SpaceFor, Space> SPACE =
+            read("node.space", SpaceFor.class, Space.class, Access.OPERATOR);
+
     /** As {@link Credential#requireOperator}. Any node answers it. */
     public static final AdminOperation<Credential, Empty> CHECK_OPERATOR =
             read("access.checkOperator", Credential.class, Empty.class, Access.OPERATOR);
@@ -65,6 +70,15 @@ public final class NodeOps {
             Optional<String> run,
             @OrNull Optional<ClusterId> cluster,
             Optional<Bootstrap> bootstrap) {}
+
+    public record SpaceFor(ShardId shard) {}
+
+    /**
+     * @param spareBytes how much the node can take without coming near its disk reserve
+     * @param receivableBytes the size of the largest copy that it accepts
+     * @param copyBytes the size of a copy of its replica; 0 if it has none
+     */
+    public record Space(long spareBytes, long receivableBytes, long copyBytes) {}
 
     public record Join(ClusterId cluster) {}
 

@@ -52,6 +52,7 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
+import io.quorate.statemachine.shard.lifecycle.HostSpace;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
@@ -182,6 +183,10 @@ public final class NodeOperations implements AdminHandler {
     }
 
     private void serveReplicas(PreloadOperations preloads) {
+        serve(NodeOps.SPACE, request -> {
+            HostSpace space = shards().space();
+            return new NodeOps.Space(space.spareBytes(), space.receivableBytes(), space.copyBytes(request.shard()));
+        });
         serve(ShardOps.CHECK_ENGINE, this::checkEngine);
         serve(ShardOps.OPEN, this::openShard);
         serve(ShardOps.LEAD, this::leadShard);

@@ -120,7 +120,8 @@ public final class CheckpointFetch {
                                 ? CompletableFuture.<Bytes>failedFuture(new IOException("the transfer was abandoned"))
                                 : host.transport()
                                         .call(address, CheckpointService.request(supported, step), CHUNK_TIMEOUT),
-                        directory)
+                        directory,
+                        host.room())
                 .run(minIndex)
                 .checkpoint();
         try {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft.sync;
 
 import io.quorate.statemachine.raft.compat.RatisThreads;
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -383,6 +384,24 @@ public final class GroupSync {
         } catch (SyncFailedException e) {
             passage.close();
             throw e;
+        }
+    }
+
+    /**
+     * Does what {@link #enterInstall(long)} does, and then checks the disk. A refusal ends only the transfer, which the leader repeats.
+     *
+     * @throws SyncFailedException also if the rest of the snapshot does not fit
+     */
+    Passage enterInstall(InstallSnapshotRequestProto request, CopyRoom room) {
+        Passage passage = enterInstall(request.getLeaderTerm());
+        try {
+            if (install.isPresent()) {
+                install.get().beforeChunk(request.getSnapshotChunk(), room);
+            }
+            return passage;
+        } catch (IOException e) {
+            passage.close();
+            throw new SyncFailedException(e.getMessage(), e);
         }
     }
 

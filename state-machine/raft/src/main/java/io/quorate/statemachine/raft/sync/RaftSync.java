@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.wal.engine.CopyRoom;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Map;
@@ -78,6 +79,8 @@ public final class RaftSync {
     /** True once the interceptor is on a server's port. */
     private volatile boolean onPort;
 
+    private volatile CopyRoom room = CopyRoom.UNLIMITED;
+
     public RaftSync(SyncFailureListener failures) {
         this(DirectorySync.FSYNC, failures);
     }
@@ -86,6 +89,11 @@ public final class RaftSync {
     public RaftSync(DirectorySync directorySync, SyncFailureListener failures) {
         this.directorySync = Objects.requireNonNull(directorySync, "directorySync");
         this.failures = Objects.requireNonNull(failures, "failures");
+    }
+
+    /** Refuses the snapshots that do not fit. */
+    public void limitSnapshots(CopyRoom limit) {
+        room = limit;
     }
 
     /** Gates a server's port behind what its owner does with it. */
@@ -130,7 +138,7 @@ public final class RaftSync {
                     install.getSnapshotChunk().getTermIndex().getIndex());
             find(install.getServerRequest()).ifPresent(group -> group.checkRollback(install));
             return find(install.getServerRequest())
-                    .map(group -> group.enterInstall(install.getLeaderTerm()))
+                    .map(group -> group.enterInstall(install, room))
                     .orElse(Passage.FREE);
         }
         if (message instanceof AppendEntriesRequestProto append) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.io.DurabilityException;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +59,8 @@ public final class SnapshotInstallSync {
 
     /** Identity of the snapshot directory whose name was synced last; guarded by this. */
     private Object publishedKey;
+    /** What the current transfer has yet to bring; guarded by this. */
+    private long expectedBytes;
 
     /**
      * @param temporary {@code StateMachineStorage.getTmpDir()}, or {@code tmp} of the group
@@ -105,6 +109,25 @@ public final class SnapshotInstallSync {
         }
         syncedBytes.clear();
         receivedBytes = 0;
+    }
+
+    /**
+     * Checks that the rest of a transfer fits, before Ratis writes a chunk of it. If it does not, all received files are deleted, including
+     * those of earlier attempts, which Ratis keeps.
+     */
+    synchronized void beforeChunk(SnapshotChunkProto chunk, CopyRoom room) throws IOException {
+        if (chunk.getRequestIndex() == 0) {
+            expectedBytes = chunk.getTotalSize();
+        }
+        try {
+            room.require(expectedBytes);
+        } catch (IOException e) {
+            discard(temporary);
+            throw e;
+        }
+        expectedBytes -= chunk.getFileChunksList().stream()
+                .mapToLong(part -> part.getData().size())
+                .sum();
     }
 
     /** Decides whether a received checkpoint may be installed. */

@@ -8,6 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -103,5 +106,26 @@ class SnapshotInstallSyncTest {
         Path file = group.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, content);
+    }
+
+    @Test
+    void aTransferThatNoLongerFitsIsRefusedAndLeavesNothing() throws IOException {
+        List<Long> required = new ArrayList<>();
+        SnapshotChunkProto.Builder chunk = SnapshotChunkProto.newBuilder()
+                .setTotalSize(10)
+                .addFileChunks(FileChunkProto.newBuilder().setData(ByteString.copyFromUtf8("four")));
+        sync.beforeChunk(chunk.build(), required::add);
+        sync.beforeChunk(chunk.setRequestIndex(1).build(), required::add);
+        write("tmp/snapshot-7/snapshot", "fourfour");
+        write("sm/snapshot", "old");
+
+        assertThatThrownBy(() -> sync.beforeChunk(chunk.setRequestIndex(2).build(), bytes -> {
+                    throw new IOException("no room for " + bytes);
+                }))
+                .hasMessage("no room for 2");
+
+        assertThat(required).containsExactly(10L, 6L);
+        assertThat(temporary).doesNotExist();
+        assertThat(snapshots.resolve("snapshot")).hasContent("old");
     }
 }

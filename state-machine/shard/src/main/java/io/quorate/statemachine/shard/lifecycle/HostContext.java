@@ -10,6 +10,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ConsensusGroup;
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.engine.GroupListener;
@@ -92,6 +93,11 @@ public final class HostContext implements EngineContext {
     @Override
     public PeerTransport transport() {
         return host.transportOf(engine);
+    }
+
+    @Override
+    public CopyRoom room() {
+        return host.disk();
     }
 
     @Override

@@ -43,6 +43,25 @@ public final class HostSpace {
         return disk.spareBytes();
     }
 
+    /** As {@link DiskGuard#receivableBytes}. */
+    public long receivableBytes() {
+        return disk.receivableBytes();
+    }
+
+    /** Returns what a new member would receive from this replica: its newest checkpoint and the entries after it. */
+    public long copyBytes(ShardId shard) {
+        HostedShard hosted = served.replica(shard).orElse(null);
+        if (hosted instanceof MultiMasterReplica replica) {
+            Path checkpoints = directory.checkpoints(replica.descriptor().groupId());
+            return new CheckpointStorage(checkpoints).newestBytes() + replica.bytesSinceCheckpoint();
+        }
+        return Optional.ofNullable(hosted)
+                .flatMap(replica -> served.find(replica.descriptor().groupId()))
+                .map(replica -> replica.driver().state())
+                .map(state -> state.checkpoints().newestBytes() + state.bytesSinceCheckpoint())
+                .orElse(0L);
+    }
+
     /** Returns the size of each replica's newest checkpoint, by the name of its shard. */
     public Map<String, Long> checkpointSizes() {
         Map<String, Long> sizes = new HashMap<>();

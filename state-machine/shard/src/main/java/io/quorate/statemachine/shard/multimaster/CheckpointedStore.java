@@ -13,6 +13,7 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
@@ -276,6 +277,11 @@ public final class CheckpointedStore implements ReplicaStore {
     @Override
     public Optional<String> diskFull() {
         return disk.isFull() ? Optional.of(disk.message()) : Optional.empty();
+    }
+
+    @Override
+    public CopyRoom room() {
+        return disk;
     }
 
     @Override

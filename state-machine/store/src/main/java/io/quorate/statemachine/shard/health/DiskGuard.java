@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.health;
 
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
@@ -11,7 +12,7 @@ import java.nio.file.Path;
  * Looks at the free space of the data directory, so that appends are refused before Ratis meets a full disk (which would close
  * its log for good). Hysteresis: full below the reserve, free again above twice the reserve. Thread-safe.
  */
-public final class DiskGuard {
+public final class DiskGuard implements CopyRoom {
 
     /** A log may always retain this much, which is more than its open segment. */
     public static final long MIN_RETAINED_BYTES = 64 << 20;
@@ -55,6 +56,25 @@ public final class DiskGuard {
     /** Returns the free space beyond twice the reserve, which is negative on a disk that is full or nearly so. */
     public long spareBytes() {
         return usableBytes - 2 * reserveBytes;
+    }
+
+    /**
+     * Returns the size of the largest copy that the node accepts. A large one must leave the reserve. A small one may take half of what is
+     * left of it, so that a lagging replica on a full disk can still get the checkpoint that follows deletions.
+     */
+    public long receivableBytes() {
+        long usable = usableBytes;
+        return Math.max(usable - reserveBytes, Math.min(usable, reserveBytes) / 2);
+    }
+
+    @Override
+    public void require(long bytes) throws IOException {
+        look();
+        long receivable = receivableBytes();
+        if (bytes > receivable) {
+            throw new IOException("the disk of " + directory + " has room for " + (receivable >> 20)
+                    + " MiB of a copy, but " + (bytes >> 20) + " MiB are still to come; free some space");
+        }
     }
 
     /** Returns true if deletions may use the reserve. Its last part is left to the metadata and to checkpoints. */
