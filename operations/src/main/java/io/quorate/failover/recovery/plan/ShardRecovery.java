@@ -54,7 +54,8 @@ public record ShardRecovery(Treatment treatment, ShardDescriptor shard, List<Cop
                 shard,
                 copies,
                 List.of("only damaged replicas survive, on " + damaged
-                        + "; after the recovery, run 'quorate salvage rebuild " + name() + "'"));
+                        + "; after the recovery, run 'quorate salvage rebuild " + name() + "'"
+                        + (shard.consensus().isMultiMaster() ? ", and then this recovery again" : "")));
     }
 
     /** Returns the shard's name. */
