@@ -266,7 +266,8 @@ final class RatisGroup implements ConsensusGroup {
 
     @Override
     public Optional<String> problem() {
-        return context.senders().unreadable().problem();
+        return context.senders().unreadable().problem().or(() -> machine.durability()
+                .flatMap(log -> log.install().problem(state().appliedIndex().value())));
     }
 
     @Override

@@ -62,6 +62,11 @@ public final class SnapshotInstallSync {
     /** What the current transfer has yet to bring; guarded by this. */
     private long expectedBytes;
 
+    private volatile Optional<Refusal> refusal = Optional.empty();
+
+    /** A snapshot that did not fit. */
+    private record Refusal(long index, String why) {}
+
     /**
      * @param temporary {@code StateMachineStorage.getTmpDir()}, or {@code tmp} of the group
      * @param snapshots {@code StateMachineStorage.getSnapshotDir()}, or {@code sm} of the group
@@ -121,13 +126,21 @@ public final class SnapshotInstallSync {
         }
         try {
             room.require(expectedBytes);
+            refusal = Optional.empty();
         } catch (IOException e) {
+            refusal = Optional.of(new Refusal(chunk.getTermIndex().getIndex(), e.getMessage()));
             discard(temporary);
             throw e;
         }
         expectedBytes -= chunk.getFileChunksList().stream()
                 .mapToLong(part -> part.getData().size())
                 .sum();
+    }
+
+    /** Returns why the last snapshot was refused, unless the replica has got as far without it. */
+    public Optional<String> problem(long appliedIndex) {
+        return refusal.filter(last -> appliedIndex < last.index())
+                .map(last -> "cannot receive a checkpoint: " + last.why());
     }
 
     /** Decides whether a received checkpoint may be installed. */

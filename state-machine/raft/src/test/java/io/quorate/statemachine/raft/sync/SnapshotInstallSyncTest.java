@@ -125,6 +125,8 @@ class SnapshotInstallSyncTest {
                 .hasMessage("no room for 2");
 
         assertThat(required).containsExactly(10L, 6L);
+        assertThat(sync.problem(-1)).contains("cannot receive a checkpoint: no room for 2");
+        assertThat(sync.problem(0)).as("the log has brought it as far").isEmpty();
         assertThat(temporary).doesNotExist();
         assertThat(snapshots.resolve("snapshot")).hasContent("old");
     }
