@@ -37,8 +37,8 @@ class ReplacedSeedsTest {
                 ClusterAdmin admin = ClusterAdmin.of(nodes.address(1));
                 QuorateClient client =
                         QuorateClient.create(ClientConfig.of(nodes.address(1)).withTimeout(LocalCluster.TIMEOUT))) {
-            admin.createShard(USED, KvApplication.NAME, List.of(), 3, Consensus.RAFT);
-            admin.createShard(UNUSED, KvApplication.NAME, List.of(), 3, Consensus.RAFT);
+            admin.typed().createShard(USED, KvApplication.NAME, List.of(), 3, Consensus.RAFT);
+            admin.typed().createShard(UNUSED, KvApplication.NAME, List.of(), 3, Consensus.RAFT);
             assertThat(client.shard(USED).appendAndWait(PUT)).isInstanceOf(Committed.class);
             try (ClusterAdmin observer = ClusterAdmin.of(nodes.address(1))) {
                 assertThat(observer.typed().status()).hasSize(3);
