@@ -89,8 +89,15 @@ record Declarations(FamilyMember member, Family family) {
         }
         boolean kept = member.guard().needsLease();
         String group = member.descriptor().groupId().toString();
+        boolean had = member.wasGuarded(family)
+                || family.declarations().stream()
+                        .filter(earlier ->
+                                earlier.item() == Item.ARBITER && earlier.side().equals(member.side()))
+                        .max(Comparator.comparingLong(Declaration::stamp))
+                        .flatMap(this::standbyAt)
+                        .isPresent();
         return kept
-                        || member.wasGuarded(family)
+                        || had
                                 && family.declared(member.side(), Item.ARBITER, group)
                                         .isEmpty()
                 ? declare(
@@ -106,11 +113,15 @@ record Declarations(FamilyMember member, Family family) {
                         member.side(),
                         Item.ARBITER,
                         member.descriptor().groupId().toString())
-                .filter(arbiter ->
-                        arbiter.value() == ARBITER_LOST && !member.guard().needsLease())
-                .flatMap(lost -> otherStandbys(List.of())
-                        .filter(link -> link.isArmed() && link.stamp() < lost.stamp())
-                        .findFirst());
+                .filter(arbiter -> !member.guard().needsLease())
+                .flatMap(this::standbyAt);
+    }
+
+    /** Returns a standby that has been attached since before an arbiter was lost. */
+    private Optional<Link> standbyAt(Declaration arbiter) {
+        return otherStandbys(List.of())
+                .filter(link -> arbiter.value() == ARBITER_LOST && link.isArmed() && link.stamp() < arbiter.stamp())
+                .findFirst();
     }
 
     /** @param wanted with the wall clock as its stamp */

@@ -58,7 +58,7 @@ record FamilyFindings(FamilyMember member, Family family) {
                         "shard " + shard()
                                 + " has lost its arbiter in a recovery and takes writes without a lease, although the arbiter may promote "
                                 + link.standby()
-                                + "; run 'quorate standby arbiter remove' there, and set up both again",
+                                + "; save what that standby has, remove it, and set up a standby and the arbiter again",
                         List.of(NextAction.INSPECT)));
     }
 

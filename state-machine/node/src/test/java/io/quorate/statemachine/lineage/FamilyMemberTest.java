@@ -326,6 +326,10 @@ class FamilyMemberTest {
         Family lost = recovered.recordIn(recovered.recordIn(known, clock.get()), clock.get());
 
         assertThat(new FamilyFindings(recovered, lost).ofLostArbiter()).isPresent();
+        a.generation = a.generation.recovered();
+        assertThat(new FamilyFindings(a.member(), a.member().recordIn(lost, clock.get())).ofLostArbiter())
+                .as("after a second recovery")
+                .isPresent();
         for (Family family : List.of(known, lost)) {
             Family removedOnPurpose = recovered.recordIn(guarded.recordIn(family, clock.get()), clock.get());
             assertThat(new FamilyFindings(recovered, removedOnPurpose).ofLostArbiter())
