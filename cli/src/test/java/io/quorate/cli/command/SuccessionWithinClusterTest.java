@@ -7,7 +7,6 @@ import io.quorate.cli.fixture.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -101,7 +100,7 @@ class SuccessionWithinClusterTest {
     }
 
     @Test
-    void restoredHalvesStayRivalsOfTheirOriginalsAfterTheyWereSwitchedOver() throws IOException {
+    void restoredHalvesAreRivalsOfTheirOriginalsAndTheirSuccessorsFenceThem() throws IOException {
         Path backups = directory.resolve("backups");
         try (LocalCluster home = cluster("home", "");
                 LocalCluster remote = cluster("remote", "");
@@ -115,18 +114,25 @@ class SuccessionWithinClusterTest {
             home.run("backup create " + backups);
             home.stopAll();
             third.run("backup restore " + backups);
-            for (String half : List.of("s-a", "s-b")) {
-                remote.run("standby create " + half + " --replicas 1");
-                third.run("standby attach " + half + " " + remote.servers());
-                third.run("standby switchover " + half + " " + remote.servers() + " --yes");
-            }
-
             home.start(1);
-
             awaitStatus(home, "two_sides");
-            home.run("standby demote s-a --yes");
-            home.run("standby demote s-b --yes");
-            assertThat(home.attempt("status").out()).doesNotContain("two_sides");
+            awaitStatus(third, "two_sides");
+
+            home.stopAll();
+            remote.run("standby create s-a --replicas 1");
+            third.run("standby attach s-a " + remote.servers());
+            third.run("standby switchover s-a " + remote.servers() + " --yes");
+            remote.run("standby detach s-a --yes");
+            third.stopAll();
+            home.start(1);
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> home.attempt("kv put s-a key other").err(), error -> error.contains("is a standby"));
+
+            third.start(1);
+            awaitStatus(home, "standby demote s-b");
+            third.run("standby demote s-b --yes");
+            await().atMost(LocalCluster.TIMEOUT)
+                    .until(() -> home.attempt("status").out(), status -> !status.contains("two_sides"));
         }
     }
 }

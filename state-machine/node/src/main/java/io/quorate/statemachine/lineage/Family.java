@@ -342,6 +342,16 @@ public record Family(
                                         .equals(found.subject()));
     }
 
+    /** Returns how many splits, and replacements within a cluster, are recorded. */
+    long endings() {
+        return promotions.stream()
+                        .filter(found -> FamilyMember.isSplit(this, found))
+                        .count()
+                + declarations.stream()
+                        .filter(found -> found.item() == Declaration.Item.REPLACED)
+                        .count();
+    }
+
     Optional<Side> predecessorOf(LogHistory history) {
         return sites.stream()
                 .map(Site::side)

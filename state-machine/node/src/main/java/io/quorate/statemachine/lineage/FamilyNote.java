@@ -2,7 +2,6 @@ package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.ClusterId;
-import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -17,13 +16,11 @@ record FamilyNote(Side from, UUID root, Family family, Optional<Family.Attachmen
      *
      * @param halves whether the shard was split or replaced within its cluster, and the node has a successor that takes writes
      * @param seesHalf whether the node knows of a half that takes writes in any cluster. That is a rival only of a shard that was not split
-     * @param feeders the clusters whose primaries have just been heard by the node's standbys of halves
      */
     record Answer(
             ClusterId cluster,
             ShardRole role,
             Family family,
             @IfSet boolean halves,
-            @IfSet boolean seesHalf,
-            @IfSet List<ClusterId> feeders) {}
+            @IfSet boolean seesHalf) {}
 }

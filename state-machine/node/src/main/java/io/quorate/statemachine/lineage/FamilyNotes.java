@@ -107,7 +107,7 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
         FamilyKey key = new FamilyKey(shard, note.root());
         // Within a cluster, several standbys of one shard are promoted on purpose, as in a split.
         if (note.from().cluster().equals(cluster)) {
-            return answer(new FamilyNote.Answer(cluster, ShardRole.NONE, Family.EMPTY, false, false, List.of()));
+            return answer(new FamilyNote.Answer(cluster, ShardRole.NONE, Family.EMPTY, false, false));
         }
         Optional<FamilyMember> standby = local.replica(shard)
                 .map(LocalFamilies::memberOf)
@@ -132,12 +132,7 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
         }
         return store.flush() || note.attachment().isPresent()
                 ? answer(new FamilyNote.Answer(
-                        cluster,
-                        local.roleOf(key),
-                        store.get(key),
-                        local.servesHeirOf(key),
-                        local.seesHalfOf(key),
-                        local.feedersOfHalves(key)))
+                        cluster, local.roleOf(key), store.get(key), local.servesHeirOf(key), local.seesHalfOf(key)))
                 : ShipAnswer.refused(
                         RejectReason.UNAVAILABLE,
                         "the node is stopping, or cannot write its file " + LineageStore.FILE);

@@ -16,9 +16,8 @@ record LineageReports(LineageStore store, LocalFamilies local, PartnerCalls part
         for (FamilyKey key : store.keys()) {
             Family family = store.get(key);
             boolean writable = local.roleOf(key) == ShardRole.PRIMARY;
-            Map<Side, String> rivals = writable || local.servesHeirOf(key)
-                    ? partners.writableSides(key, writable, local.feedersOfHalves(key))
-                    : Map.of();
+            Map<Side, String> rivals =
+                    writable || local.servesHeirOf(key) ? partners.writableSides(key, writable) : Map.of();
             rivals.forEach((side, address) ->
                     findings.add(FamilyFindings.ofWritableSide(family, local.sideOf(key), side, address)));
             local.led(key).ifPresent(replica -> {

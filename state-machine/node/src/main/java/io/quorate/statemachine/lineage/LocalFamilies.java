@@ -110,46 +110,58 @@ final class LocalFamilies {
                 .orElse(ShardRole.NONE);
     }
 
-    /**
-     * Returns true if a shard was split or replaced within the cluster, and this node has a successor of it that takes writes. A cluster that
-     * never had the shard has restored the successors of another.
-     */
+    /** Returns true if a shard was split or replaced within the cluster, and this node has a successor of it that takes writes. */
     boolean servesHeirOf(FamilyKey key) {
+        return heirsOf(store.get(key), endedSidesOf(key))
+                .anyMatch(heir -> !memberOf(heir).standby());
+    }
+
+    /** Returns the split or replaced sides whose successors this cluster may serve. One that never had the shard has restored those of another. */
+    private List<Side> endedSidesOf(FamilyKey key) {
         Family family = store.get(key);
-        List<Side> sides = (family.presenceOf(sideOf(key)).isPresent()
+        return (family.presenceOf(sideOf(key)).isPresent()
                         ? Stream.of(sideOf(key))
                         : family.sites().stream().map(Site::side))
                 .filter(side -> family.isSplit(side) || family.isReplaced(side))
                 .toList();
-        return heirsOf(family, sides).anyMatch(heir -> !memberOf(heir).standby());
+    }
+
+    /**
+     * Gives each successor of a split or replaced shard a family, even if it has no standby, so that its restored copies and their successors
+     * stay in touch with it. A backup of release 0.4 has no such family, so a cluster that has restored one adds the original.
+     */
+    private void foundFamiliesOfHeirs(FamilyKey key) {
+        Family family = store.get(key);
+        List<Side> ended = family.siteOf(sideOf(key)).isPresent() ? endedSidesOf(key) : List.of();
+        List<FamilyMember> heirs = heirsOf(family, ended)
+                .filter(heir -> heir.status().leads())
+                .map(LocalFamilies::memberOf)
+                .filter(heir -> !heir.standby() && !store.has(heir.key().orElseThrow()))
+                .toList();
+        for (FamilyMember heir : heirs) {
+            List<Site> originals = ended.stream()
+                    .filter(side -> !side.cluster().equals(cluster) && family.isHeirOf(side, heir.history()))
+                    .flatMap(side -> family.siteOf(side).stream())
+                    .map(site ->
+                            new Site(new Side(site.side().cluster(), heir.side().shard()), 0, site.addresses()))
+                    .toList();
+            FamilyKey own = heir.key().orElseThrow();
+            store.update(
+                    own, known -> originals.stream().reduce(recorded(known, own, heir), Family::with, Family::merge));
+        }
     }
 
     /** Returns true if this node has a half of any side's shard that takes writes, or whose primary has just been heard, as after a switchover. */
     boolean seesHalfOf(FamilyKey key) {
-        return halvesOf(key).anyMatch(half -> !memberOf(half).standby())
-                || !feedersOfHalves(key).isEmpty();
-    }
-
-    /** Returns the clusters of the primaries that this node's standbys of halves have just heard. */
-    List<ClusterId> feedersOfHalves(FamilyKey key) {
-        return halvesOf(key)
-                .filter(half -> half.shipping()
-                        .silence()
-                        .filter(silence -> silence.compareTo(TIMEOUT) < 0)
-                        .isPresent())
-                .map(LocalFamilies::memberOf)
-                .filter(FamilyMember::standby)
-                .flatMap(half -> half.key().map(store::get).flatMap(half::armedLink).stream())
-                .map(link -> link.attachment().primary().cluster())
-                .distinct()
-                .toList();
-    }
-
-    private Stream<HostedShard> halvesOf(FamilyKey key) {
         Family family = store.get(key);
-        return heirsOf(
-                family,
-                family.sites().stream().map(Site::side).filter(family::isSplit).toList());
+        List<Side> split =
+                family.sites().stream().map(Site::side).filter(family::isSplit).toList();
+        return heirsOf(family, split)
+                .anyMatch(half -> !memberOf(half).standby()
+                        || half.shipping()
+                                .silence()
+                                .filter(silence -> silence.compareTo(TIMEOUT) < 0)
+                                .isPresent());
     }
 
     private Stream<HostedShard> heirsOf(Family family, List<Side> sides) {
@@ -218,6 +230,7 @@ final class LocalFamilies {
                 .isPresent();
         for (FamilyKey key : store.keys()) {
             record(key);
+            foundFamiliesOfHeirs(key);
             // Only one node updates the addresses, because the address books of two may differ for a while.
             if (leadsMetadata && store.get(key).siteOf(sideOf(key)).isPresent()) {
                 store.update(key, family -> withAddresses(family, key));

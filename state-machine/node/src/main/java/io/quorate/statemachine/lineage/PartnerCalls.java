@@ -46,8 +46,8 @@ final class PartnerCalls {
             Optional<Long> dueNanos,
             boolean refused,
             boolean writable,
-            boolean seesHalf,
-            List<ClusterId> feeders) {}
+            boolean servesHeir,
+            boolean seesHalf) {}
 
     private final ClusterId cluster;
     private final LineageStore store;
@@ -133,24 +133,23 @@ final class PartnerCalls {
                 family,
                 watched ? Optional.of(System.nanoTime() + WATCH.toNanos()) : Optional.empty(),
                 false,
-                answer.halves() || answer.role() == ShardRole.PRIMARY,
-                answer.seesHalf(),
-                answer.feeders());
+                answer.role() == ShardRole.PRIMARY,
+                answer.halves(),
+                answer.seesHalf());
     }
 
     /**
-     * Returns the watched sides that took writes when they last answered, each with one of its addresses.
+     * Returns the watched sides that took writes when they last answered, each with one of its addresses. The successors of one split are
+     * left out, because the family of each half compares its copies.
      *
      * @param whole whether the shard itself takes writes here, and not its halves
-     * @param ownFeeders the clusters to which halves of this one were switched over, and which are therefore no rivals
      */
-    Map<Side, String> writableSides(FamilyKey key, boolean whole, List<ClusterId> ownFeeders) {
+    Map<Side, String> writableSides(FamilyKey key, boolean whole) {
+        boolean otherHeirs = whole || store.get(key).endings() > 1;
         Map<Side, String> sides = new HashMap<>();
         attempts.forEach((target, last) -> {
-            boolean followsRival =
-                    last.feeders().stream().anyMatch(feeder -> !feeder.equals(cluster) && !ownFeeders.contains(feeder));
             if (target.key().equals(key)
-                    && (last.writable() || whole && last.seesHalf() || followsRival)
+                    && (last.writable() || otherHeirs && last.servesHeir() || whole && last.seesHalf())
                     && last.dueNanos().isPresent()) {
                 sides.put(target.side(), target.address());
             }
@@ -174,7 +173,7 @@ final class PartnerCalls {
                 refused,
                 false,
                 false,
-                List.of());
+                false);
     }
 
     private NoteLink.Reply send(NoteLink link, Target target, Family family) {
