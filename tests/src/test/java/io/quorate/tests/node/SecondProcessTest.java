@@ -19,6 +19,9 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -97,6 +100,26 @@ class SecondProcessTest {
         assertThatThrownBy(() -> nodes.start("n3"))
                 .isInstanceOf(DataDirectoryException.class)
                 .hasMessageContaining("has moved to " + moved);
+    }
+
+    @Test
+    void anImageIsNotElectedBeforeAnotherNodeHasLookedForItsOriginal() throws IOException {
+        nodes.stopAll();
+        DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
+        String moved = nodes.startCopy("copy", "n3").address();
+
+        try (ServerSocket silent = new ServerSocket()) {
+            int port = Integer.parseInt(nodes.address("n3").split(":")[1]);
+            silent.setReuseAddress(true);
+            silent.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+            nodes.start("n1");
+
+            Awaitility.await("a leader")
+                    .atMost(LocalCluster.TIMEOUT)
+                    .until(() -> shard("copy").status().leader().isPresent());
+            assertThat(shard("n1").status().peers())
+                    .anyMatch(peer -> peer.address().equals(moved));
+        }
     }
 
     @Test

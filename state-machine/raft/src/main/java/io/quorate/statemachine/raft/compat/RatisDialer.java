@@ -73,7 +73,9 @@ public final class RatisDialer {
         ManagedChannel main = channels.apply(address);
         CHANNEL.set(client, main);
         STUB.set(client, RaftServerProtocolServiceGrpc.newStub(main));
-        BLOCKING_STUB.set(client, RaftServerProtocolServiceGrpc.newBlockingStub(main));
+        BLOCKING_STUB.set(
+                client,
+                RaftServerProtocolServiceGrpc.newBlockingStub(main).withInterceptors(new NoCampaignWhileMoving(book)));
         ManagedChannel heartbeats = channels.apply(address);
         HEARTBEAT_CHANNEL.set(client, heartbeats);
         HEARTBEAT_STUB.set(client, RaftServerProtocolServiceGrpc.newStub(heartbeats));

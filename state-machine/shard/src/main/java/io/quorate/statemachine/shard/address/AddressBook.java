@@ -21,6 +21,17 @@ public final class AddressBook {
     private final Map<PeerId, AddressClaim> claims = new ConcurrentHashMap<>();
     private final AtomicLong revision = new AtomicLong();
 
+    private volatile boolean moving;
+
+    /** Returns true if this process has taken a new address, and no other node has accepted that yet. It may be an image of one that runs. */
+    public boolean isMoving() {
+        return moving;
+    }
+
+    void setMoving(boolean unaccepted) {
+        moving = unaccepted;
+    }
+
     /** Returns a peer's current address, or the recorded one if no other is known. */
     public String addressOf(PeerId peer, String recorded) {
         AddressClaim claim = claims.get(peer);

@@ -173,6 +173,7 @@ public final class AddressExchange implements AutoCloseable {
             book.tableOf(moved).write(file);
             log.info("[{}] has moved from {} to {}", self, own.address(), moved.address());
             own = moved;
+            book.setMoving(true);
             book.accept(moved);
             storedRevision = book.revision();
         }
@@ -309,6 +310,9 @@ public final class AddressExchange implements AutoCloseable {
     private void learn(AddressTable table) {
         if (owner.isLost(table.own().peer())) {
             return;
+        }
+        if (table.others().contains(own)) {
+            book.setMoving(false);
         }
         List<AddressClaim> news = Stream.concat(Stream.of(table.own()), table.others().stream())
                 .filter(claim -> !claim.peer().equals(self) && book.isNews(claim))
