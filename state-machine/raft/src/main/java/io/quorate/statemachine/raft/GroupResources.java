@@ -14,16 +14,18 @@ import org.apache.ratis.server.RaftServer;
  *
  * @param serverPool completes appends and runs administrative requests
  */
-record GroupResources(Ticker ticker, Executor serverPool, LazyWriteBuffers buffers, ElectionCrowd crowd) {
+record GroupResources(
+        Ticker ticker, Executor serverPool, LazyWriteBuffers buffers, LogCacheBudget caches, ElectionCrowd crowd) {
 
     /** Returns these resources for a group whose elections never wait, because all other shards depend on it. */
     GroupResources withPrecedence() {
-        return new GroupResources(ticker, serverPool, buffers, ElectionCrowd.none());
+        return new GroupResources(ticker, serverPool, buffers, caches, ElectionCrowd.none());
     }
 
     /** Must be called after the group's log is opened, and before the group starts. */
     void install(RaftServer.Division division, ElectionTimes times) {
         SharedServerPool.install(division, serverPool);
+        caches.admit(division);
         PauseAwareTimeouts.install(division, times::trustMillis, times::longestMillis, crowd);
         if (crowd.isCrowded()) { // A few write buffers are not worth a mapping.
             buffers.install(division);

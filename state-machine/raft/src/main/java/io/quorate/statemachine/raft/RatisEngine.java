@@ -49,6 +49,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -114,10 +115,12 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.clock = RunningClock.system(
                 settings.tickMillis(), settings.electionTimeoutMax().toMillis());
         this.directory = new RaftDirectory(host.directory(), settings.appenderBytes());
+        Executor pool = host.threads().cachedPool(config.self().node() + "-raft", Stop.FINISH);
         this.resources = new GroupResources(
                 ticker,
-                host.threads().cachedPool(config.self().node() + "-raft", Stop.FINISH),
+                pool,
                 new LazyWriteBuffers(directory.root().resolve("zeros")),
+                new LogCacheBudget(Runtime.getRuntime().maxMemory(), pool),
                 crowd);
         directory.reveal();
         DurableFiles.deleteTree(host.incomingCheckpoints());
@@ -246,6 +249,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private boolean tick() {
         long now = System.nanoTime();
         clock.tick();
+        resources.caches().check(now);
         boolean busy = crowd.advance(now);
         for (RatisGroup group : all().toList()) {
             busy |= group.tick(now);

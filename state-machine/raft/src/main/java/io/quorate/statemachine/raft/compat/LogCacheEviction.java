@@ -18,10 +18,10 @@ public final class LogCacheEviction {
     private static final String CACHE_CLASS = SEGMENTED + "SegmentedRaftLogCache";
     private static final PrivateMember STATE = PrivateMember.field("ServerState", "RaftServerImpl", "state");
     private static final PrivateMember RAFT_LOG = PrivateMember.field("MemoizedSupplier", "ServerState", "log");
-    private static final PrivateMember CACHE = PrivateMember.field("SegmentedRaftLogCache", LOG_CLASS, "cache");
+    static final PrivateMember CACHE = PrivateMember.field("SegmentedRaftLogCache", LOG_CLASS, "cache");
     private static final PrivateMember WORKER =
             PrivateMember.field("SegmentedRaftLogWorker", LOG_CLASS, "fileLogWorker");
-    private static final PrivateMember EVICTABLE =
+    static final PrivateMember EVICTABLE =
             PrivateMember.field("RaftLogIndex", SEGMENTED + "SegmentedRaftLogWorker", "safeCacheEvictIndex");
     private static final PrivateMember LAST_CLOSED =
             PrivateMember.method("long", CACHE_CLASS, "getLastIndexInClosedSegments");
@@ -29,7 +29,7 @@ public final class LogCacheEviction {
             PrivateMember.field("CacheInvalidationPolicy", CACHE_CLASS, "evictionPolicy");
     private static final PrivateMember CACHED = PrivateMember.method("long", CACHE_CLASS, "getCachedSegmentNum");
     private static final PrivateMember LIMIT = PrivateMember.method("int", CACHE_CLASS, "getMaxCachedSegments");
-    private static final PrivateMember EVICT = PrivateMember.method("void", SEGMENTED + "LogSegment", "evictCache");
+    static final PrivateMember EVICT = PrivateMember.method("void", SEGMENTED + "LogSegment", "evictCache");
 
     static final List<Requirement> REQUIRED =
             List.of(STATE, RAFT_LOG, CACHE, WORKER, EVICTABLE, LAST_CLOSED, POLICY, CACHED, LIMIT, EVICT);
@@ -46,7 +46,7 @@ public final class LogCacheEviction {
             log.warn("this version of Ratis may keep all replayed entries on the heap");
             return;
         }
-        Object raftLog = ((Supplier<?>) RAFT_LOG.get(STATE.get(division))).get();
+        Object raftLog = logOf(division);
         Object cache = CACHE.get(raftLog);
         // Until it closes another segment, Ratis would evict nothing after the snapshot, although all of it was just
         // read from disk.
@@ -57,7 +57,11 @@ public final class LogCacheEviction {
 
     /** Returns the log's writer, and opens the log if that has not happened yet. */
     static Object workerOf(RaftServer.Division division) {
-        return WORKER.get(((Supplier<?>) RAFT_LOG.get(STATE.get(division))).get());
+        return WORKER.get(logOf(division));
+    }
+
+    static Object logOf(RaftServer.Division division) {
+        return ((Supplier<?>) RAFT_LOG.get(STATE.get(division))).get();
     }
 
     /**

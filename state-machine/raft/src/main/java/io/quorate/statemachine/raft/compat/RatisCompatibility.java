@@ -34,6 +34,7 @@ public final class RatisCompatibility {
                                 PauseAwareTimeouts.REQUIRED,
                                 FollowerCatchUp.REQUIRED,
                                 LogCacheEviction.REQUIRED,
+                                LogCache.REQUIRED,
                                 FollowerTransactions.REQUIRED,
                                 SharedServerPool.REQUIRED,
                                 LazyWriteBuffers.REQUIRED,

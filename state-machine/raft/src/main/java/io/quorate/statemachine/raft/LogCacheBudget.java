@@ -1,0 +1,92 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.raft.compat.LogCache;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.server.RaftServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the log caches of all groups of a node within a quarter of the heap. The largest caches are freed first. Thread-safe. */
+final class LogCacheBudget {
+    private static final Logger log = LoggerFactory.getLogger(LogCacheBudget.class);
+
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    private static final long LEAST_SEGMENT_BYTES = 256 << 10;
+
+    private final long budgetBytes;
+    private final Executor threads;
+    private final Set<LogCache> caches = ConcurrentHashMap.newKeySet();
+    private final Set<LogCache> shedding = ConcurrentHashMap.newKeySet();
+
+    /** As of the last check, with the groups that were opened since. */
+    private final AtomicLong heldBytes = new AtomicLong();
+
+    /** Only the thread that calls {@link #check} uses it. */
+    private long checkedNanos = System.nanoTime();
+
+    /** @param threads may be blocked by a group whose disk hangs, one for each such group */
+    LogCacheBudget(long heapBytes, Executor threads) {
+        this.budgetBytes = heapBytes / 4;
+        this.threads = threads;
+    }
+
+    /** Must be called after the group's log is opened, which loads its newest segments, and before the group starts. */
+    synchronized void admit(RaftServer.Division division) {
+        LogCache cache = new LogCache(division);
+        if (heldBytes.addAndGet(cache.bytes()) > budgetBytes) {
+            cache.shedBeforeStart();
+        }
+        caches.add(cache);
+        // After a restart, all groups replay a segment at the same time.
+        long segmentBytes = Math.max(LEAST_SEGMENT_BYTES, budgetBytes / caches.size());
+        caches.forEach(each -> each.limitSegments(segmentBytes));
+    }
+
+    /** Begins to free caches if they exceed the budget. It frees a quarter more, so that this is rare. Never blocks. */
+    void check(long nowNanos) {
+        if (nowNanos - checkedNanos < CHECK_NANOS) {
+            return;
+        }
+        checkedNanos = nowNanos;
+        caches.removeIf(LogCache::isClosed);
+        long held = caches.stream().mapToLong(LogCache::bytes).sum();
+        heldBytes.set(held);
+        if (held > budgetBytes) {
+            shed(held - budgetBytes * 3 / 4);
+        }
+    }
+
+    private void shed(long bytes) {
+        List<Map.Entry<LogCache, Long>> largestFirst = caches.stream()
+                .filter(cache -> !shedding.contains(cache))
+                .map(cache -> Map.entry(cache, cache.spareBytes()))
+                .filter(spare -> spare.getValue() > 0)
+                .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+                .toList();
+        long left = bytes;
+        for (int i = 0; i < largestFirst.size() && left > 0; i++) {
+            LogCache cache = largestFirst.get(i).getKey();
+            left -= largestFirst.get(i).getValue();
+            shedding.add(cache);
+            threads.execute(() -> shed(cache));
+        }
+    }
+
+    private void shed(LogCache cache) {
+        try {
+            cache.shed();
+        } catch (IllegalStateException e) {
+            log.warn("a log's cache cannot be freed now; it is tried again", e);
+        } finally {
+            shedding.remove(cache);
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.quorate.statemachine.raft.compat;
+
+import java.util.List;
+import java.util.function.LongPredicate;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.util.AutoCloseableLock;
+
+/** The entries that one group's log keeps on the heap. Ratis itself never frees those of the open segment. Thread-safe. */
+public final class LogCache {
+    /** A smaller segment is not worth a file of its own. */
+    private static final long LEAST_CLOSED_BYTES = 32 << 10;
+
+    private static final String SEGMENTED = "server.raftlog.segmented.";
+    private static final String CACHE_CLASS = SEGMENTED + "SegmentedRaftLogCache";
+    private static final String SEGMENT_CLASS = SEGMENTED + "LogSegment";
+    private static final PrivateMember CLOSED = PrivateMember.field("LogSegmentList", CACHE_CLASS, "closedSegments");
+    private static final PrivateMember SEGMENTS =
+            PrivateMember.field("List", CACHE_CLASS + "$LogSegmentList", "segments");
+    private static final PrivateMember OPEN = PrivateMember.field("LogSegment", CACHE_CLASS, "openSegment");
+    private static final PrivateMember ROLL = PrivateMember.method("void", CACHE_CLASS, "rollOpenSegment", "boolean");
+    private static final PrivateMember CLOSE_FILE =
+            PrivateMember.method("void", SEGMENTED + "SegmentedRaftLogWorker", "closeLogSegment", "LogSegment");
+    private static final PrivateMember SEGMENT_LIMIT =
+            PrivateMember.field("long", SEGMENTED + "SegmentedRaftLog", "segmentMaxSize");
+    private static final PrivateMember BYTES = PrivateMember.method("long", SEGMENT_CLASS, "getTotalCacheSize");
+    private static final PrivateMember FIRST = PrivateMember.method("long", SEGMENT_CLASS, "getStartIndex");
+    private static final PrivateMember LAST = PrivateMember.method("long", SEGMENT_CLASS, "getEndIndex");
+
+    static final List<Requirement> REQUIRED =
+            List.of(SEGMENT_LIMIT, CLOSED, SEGMENTS, OPEN, ROLL, CLOSE_FILE, BYTES, FIRST, LAST);
+
+    private final RaftServer.Division division;
+    private final RaftLogBase log;
+    private final Object cache;
+    private final Object worker;
+    private final List<?> closed;
+    private final long configuredSegmentBytes;
+
+    /** The division's log must be open. */
+    public LogCache(RaftServer.Division division) {
+        this.division = division;
+        this.log = (RaftLogBase) LogCacheEviction.logOf(division);
+        this.cache = LogCacheEviction.CACHE.get(log);
+        this.worker = LogCacheEviction.workerOf(division);
+        this.closed = (List<?>) SEGMENTS.get(CLOSED.get(cache));
+        this.configuredSegmentBytes = (long) SEGMENT_LIMIT.get(log);
+    }
+
+    /** Returns true once the log has been closed. */
+    public boolean isClosed() {
+        return !log.isOpened();
+    }
+
+    /** Makes new segments smaller than configured. Ratis reads a whole segment into the heap to apply one of its entries. */
+    public void limitSegments(long bytes) {
+        SEGMENT_LIMIT.set(log, Math.min(bytes, configuredSegmentBytes));
+    }
+
+    /** Returns the size of all cached entries. */
+    public long bytes() {
+        return closedBytes(last -> true) + openBytes();
+    }
+
+    /** Returns how much {@link #shed} can free now or soon. */
+    public long spareBytes() {
+        long applied = applied();
+        return closedBytes(last -> last <= applied) + (isWorthClosing(applied) ? openBytes() : 0);
+    }
+
+    private long applied() {
+        return division.getInfo().getLifeCycleState().isRunning()
+                ? division.getInfo().getLastAppliedIndex()
+                : -1;
+    }
+
+    private long closedBytes(LongPredicate byLastIndex) {
+        long sum = 0;
+        for (Object segment : closed) {
+            sum += byLastIndex.test((long) LAST.invoke(segment)) ? (long) BYTES.invoke(segment) : 0;
+        }
+        return sum;
+    }
+
+    private long openBytes() {
+        Object open = OPEN.get(cache);
+        return open == null ? 0 : (long) BYTES.invoke(open);
+    }
+
+    private boolean isWorthClosing(long applied) {
+        Object open = OPEN.get(cache);
+        return open != null && (long) BYTES.invoke(open) >= LEAST_CLOSED_BYTES && (long) FIRST.invoke(open) <= applied;
+    }
+
+    /** Frees all closed segments. Must be called before the group starts. */
+    public void shedBeforeStart() {
+        closed.forEach(LogCacheEviction.EVICT::invoke);
+    }
+
+    /**
+     * Frees the applied segments, and closes the open one, so that a later call can free it. The next append begins a new segment, as after
+     * a truncation. It blocks while the log's queue is full.
+     */
+    public void shed() {
+        // Ratis also closes the open segment when it installs a snapshot, and then holds only the division's lock.
+        synchronized (division) {
+            AutoCloseableLock lock = log.writeLock();
+            try {
+                if (!isClosed()) {
+                    shedUpTo(applied());
+                }
+            } finally {
+                lock.close();
+            }
+        }
+    }
+
+    private void shedUpTo(long applied) {
+        long readable = ((RaftLogIndex) LogCacheEviction.EVICTABLE.get(worker)).get();
+        for (Object segment : closed) {
+            if ((long) LAST.invoke(segment) <= Math.min(applied, readable)) {
+                LogCacheEviction.EVICT.invoke(segment);
+            }
+        }
+        if (isWorthClosing(applied)) {
+            CLOSE_FILE.invoke(worker, OPEN.get(cache));
+            ROLL.invoke(cache, false);
+        }
+    }
+}
