@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two processes under one name: with one identity they would be two logs with one vote. */
 @Tag("integration")
@@ -102,11 +104,15 @@ class SecondProcessTest {
                 .hasMessageContaining("has moved to " + moved);
     }
 
-    @Test
-    void anImageIsNotElectedBeforeAnotherNodeHasLookedForItsOriginal() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anImageIsNotElectedBeforeAnotherNodeHasLookedForItsOriginal(boolean restarts) throws IOException {
         nodes.stopAll();
         DiskImage.copy(directory.resolve("n3"), directory.resolve("copy"));
         String moved = nodes.startCopy("copy", "n3").address();
+        if (restarts) {
+            nodes.startCopy("copy", "n3");
+        }
 
         try (ServerSocket silent = new ServerSocket()) {
             int port = Integer.parseInt(nodes.address("n3").split(":")[1]);

@@ -141,6 +141,11 @@ public final class AddressExchange implements AutoCloseable {
      */
     public CompletableFuture<Optional<String>> open(long nowMillis) throws IOException {
         Optional<AddressTable> stored = AddressTable.read(file, self);
+        // The book is still empty, so these are the recorded addresses. A restart may have interrupted a move from one
+        // of them.
+        book.setMoving(owner.members().stream()
+                .anyMatch(
+                        member -> member.id().equals(self) && !member.address().equals(settings.advertised())));
         own = stored.map(AddressTable::own)
                 .orElseGet(
                         () -> new AddressClaim(self, recorded().getOrDefault(self, settings.advertised()), nowMillis));
