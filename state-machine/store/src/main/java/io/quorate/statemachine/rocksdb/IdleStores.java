@@ -2,7 +2,10 @@ package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.statemachine.store.StateStoreFactory;
+import java.nio.file.Path;
 import java.util.Iterator;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
@@ -10,6 +13,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Closes the RocksDB stores of a node that are not in use. Each opens again at its next use. Thread-safe. */
 public final class IdleStores {
@@ -25,6 +29,11 @@ public final class IdleStores {
     /** Opening mostly takes CPU time. Many at once would starve the heartbeats, and the shards would lose their leaders. */
     static final int OPENED_AT_ONCE = Math.max(2, Runtime.getRuntime().availableProcessors());
 
+    /** The share of the heap for the writes that sleeping stores hold. */
+    private static final int HEAP_FRACTION = 32;
+
+    private final Semaphore spareBytes =
+            new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_FRACTION));
     private final Set<ReopeningStore> open = ConcurrentHashMap.newKeySet();
     private final Semaphore openings = new Semaphore(OPENED_AT_ONCE, true);
     private final LongSupplier nanoTime;
@@ -58,6 +67,44 @@ public final class IdleStores {
         ReopeningStore managed = new ReopeningStore(rocks, this, quiet, backlog, failed);
         opened(managed);
         return managed;
+    }
+
+    /**
+     * As {@link StateStoreFactory#resume}, but a RocksDB store starts {@linkplain SleepingStore asleep}.
+     *
+     * @param manager passes each database that is opened to {@link #manage}
+     * @param failed as for {@link #manage}
+     */
+    public StateStore resumeAsleep(
+            StateStoreFactory stores,
+            Path live,
+            Optional<Path> checkpoint,
+            Consumer<StateStoreException> onDamage,
+            UnaryOperator<StateStore> manager,
+            Consumer<StateStoreException> failed) {
+        if (!(stores instanceof RocksDbStateStoreFactory rocks)) {
+            return stores.resume(live, checkpoint, onDamage);
+        }
+        RocksDbStateStoreFactory.Filled filled = rocks.fill(live, checkpoint, onDamage);
+        SleepingStore store = new SleepingStore(
+                filled.position(),
+                checkpoint.map(any -> () -> manager.apply(inTurn(filled.toRead()))),
+                () -> {
+                    try {
+                        return manager.apply(inTurn(filled.toWrite()));
+                    } catch (StateStoreException e) {
+                        failed.accept(e);
+                        throw e;
+                    }
+                },
+                spareBytes);
+        try {
+            store.reader();
+            return store;
+        } catch (StateStoreException e) {
+            checkpoint.ifPresent(RocksDbStateStoreFactory::verify); // If damage is the cause, this names the file.
+            throw e;
+        }
     }
 
     /** Closes the stores that have been unused for long enough. Call it about once a second, on a thread that may block. */

@@ -39,6 +39,7 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
     private long bytesSincePaced;
 
     private volatile boolean reclaiming;
+    private volatile boolean readOnly;
     private final Set<RocksDbSnapshot> snapshots = ConcurrentHashMap.newKeySet();
     private volatile Position position;
     /** The write, flush or read by the application that failed: what it left is unknown, so no write follows it. */
@@ -107,12 +108,22 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
         return this;
     }
 
+    /** Notes that the database was opened only for reading, so that it is never flushed. */
+    RocksDbStateStore onlyReading() {
+        readOnly = true;
+        budget.remove(this);
+        return this;
+    }
+
     Optional<StateStoreException> failure() {
         return Optional.ofNullable(failure);
     }
 
     /** Flushes, and returns true if a close would lose neither an earlier write nor the work of a compaction. */
     boolean settle() {
+        if (readOnly) {
+            return failure == null;
+        }
         if (failure != null || !guard.tryEnter()) {
             return false;
         }

@@ -17,7 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -66,6 +69,39 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
             checkpoint.ifPresent(this::verified); // If damage is the cause, this names the checkpoint's file.
             throw e;
         }
+    }
+
+    /** A live directory that holds a checkpoint's files, and has not been opened yet. */
+    record Filled(Position position, Supplier<RocksDbStateStore> toRead, Supplier<RocksDbStateStore> toWrite) {}
+
+    /** Does the first half of {@link #resume}, which syncs no file. */
+    Filled fill(Path live, Optional<Path> checkpoint, Consumer<StateStoreException> onDamage) {
+        Optional<CheckpointReader> skimmed = checkpoint.map(path -> CheckpointReader.skim(path, shared.io()));
+        Path directory = live.toAbsolutePath().normalize();
+        if (!inUse.add(directory)) {
+            throw new StateStoreException(directory + " is in use by another store of this process");
+        }
+        try (LiveDirectory claimed = LiveDirectory.claim(directory)) {
+            if (skimmed.isPresent()) {
+                skimmed.get().copyTo(claimed.path());
+            }
+        } catch (IOException e) {
+            throw StoreErrors.failed("opening", directory, e);
+        } finally {
+            inUse.remove(directory);
+        }
+        Position position = positionOf(skimmed);
+        List<FileEntry> inherited = tablesOf(skimmed);
+        Function<Position, RocksDbStateStore> reading =
+                at -> reopen(directory, at, inherited, true).onlyReading();
+        UnaryOperator<RocksDbStateStore> reporting = store -> {
+            store.reportDamageTo(onDamage);
+            return store;
+        };
+        return new Filled(
+                position,
+                () -> reporting.apply(reading.apply(position).reopenedBy(reading)),
+                () -> reporting.apply(reopen(directory, position, inherited, false)));
     }
 
     private CheckpointReader verified(Path checkpoint) {
@@ -120,14 +156,19 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
 
     private RocksDbStateStore store(LiveDirectory live, StoreDatabase database, Optional<CheckpointReader> checkpoint)
             throws RocksDBException {
-        List<FileEntry> inherited = checkpoint
+        return store(live, database, positionOf(checkpoint), tablesOf(checkpoint));
+    }
+
+    private static List<FileEntry> tablesOf(Optional<CheckpointReader> checkpoint) {
+        return checkpoint
                 .map(reader -> reader.manifest().files().stream()
                         .filter(file -> CheckpointReader.isImmutable(file.name()))
                         .toList())
                 .orElse(List.of());
-        Position expected =
-                checkpoint.map(reader -> reader.manifest().position()).orElse(Position.START);
-        return store(live, database, expected, inherited);
+    }
+
+    private static Position positionOf(Optional<CheckpointReader> checkpoint) {
+        return checkpoint.map(reader -> reader.manifest().position()).orElse(Position.START);
     }
 
     private RocksDbStateStore store(

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.rocksdb.IdleStores;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
@@ -12,6 +11,7 @@ import io.quorate.statemachine.shard.log.CommittedLog;
 import io.quorate.statemachine.shard.log.MissingEntries;
 import io.quorate.statemachine.shard.log.SlotSegments;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
+import io.quorate.statemachine.store.StateStore;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ConsensusGroup;
@@ -19,10 +19,13 @@ import io.quorate.wal.segment.LogIdentity;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /** Puts together what serves a shard, when its engine is about to open its group. */
-record ReplicaAssembly(
-        HostSettings config, HostDirectory directory, NodeContext node, IdleStores idleStores, ReplicaChecks checks) {
+record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks checks, ReplicaTable table) {
+    /** A node with at most this many shards opens all their stores at once. */
+    private static final int FEW_SHARDS = 32;
+
     ServedReplicas.Served of(
             ShardFile file, EntryMarks marks, MissingEntries others, Function<ReplicaDriver, ConsensusGroup> engine) {
         ShardDescriptor descriptor = file.descriptor();
@@ -31,33 +34,47 @@ record ReplicaAssembly(
         LogIdentity identity = new LogIdentity(descriptor.cluster(), descriptor.shard(), descriptor.generation());
         CommittedLog committed = new CommittedLog(
                 SlotSegments.onDisk(
-                        directory.committed(group), identity, node.executors().journals()),
+                        host.directory().committed(group),
+                        identity,
+                        node.executors().journals()),
                 others,
                 node.executors().journals(),
                 () -> node.reopen().accept(group));
         ReplicaStores stores = checks.storesOf(descriptor);
         AppliedState state = new AppliedState(
                 descriptor,
-                config.applications().apply(descriptor.application()),
-                descriptor.isWitness(config.self()) ? config.storesOf(descriptor) : stores,
-                directory.live(group),
+                host.settings().applications().apply(descriptor.application()),
+                descriptor.isWitness(host.settings().self()) ? host.settings().storesOf(descriptor) : stores,
+                host.directory().live(group),
                 marks,
                 committed);
         state.checkpoints().useChecks(stores);
-        Duration interval = state.checkpointInterval().orElse(config.checkpointInterval());
-        ReplicaDriver driver = new ReplicaDriver(state, health, config.kept().get());
-        driver.runAs(config.self().toString());
+        Duration interval = state.checkpointInterval().orElse(host.settings().checkpointInterval());
+        ReplicaDriver driver =
+                new ReplicaDriver(state, health, host.settings().kept().get());
+        driver.runAs(host.settings().self().toString());
         ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
         driver.listen(shard);
         if (!descriptor.shard().equals(ShardId.METADATA)) { // The metadata must stay readable on a full disk.
-            state.manageStores(store ->
-                    idleStores.manage(store, health.activity()::isQuiet, shard::hasBacklog, shard::storeFailed));
+            UnaryOperator<StateStore> manager = store ->
+                    host.idleStores().manage(store, health.activity()::isQuiet, shard::hasBacklog, shard::storeFailed);
+            state.manageStores(manager);
+            if (table.size() > FEW_SHARDS && !state.keepsOwnState()) {
+                stores.resumeWith((live, checkpoint, onDamage) -> host.idleStores()
+                        .resumeAsleep(
+                                host.settings().storesOf(descriptor),
+                                live,
+                                checkpoint,
+                                onDamage,
+                                manager,
+                                shard::storeFailed));
+            }
         }
         return new ServedReplicas.Served(
                 shard,
                 driver,
                 new EntrySkips(driver, health, marks),
-                new CheckpointSchedule(interval, config.checkpointBytes(), System.nanoTime()));
+                new CheckpointSchedule(interval, host.settings().checkpointBytes(), System.nanoTime()));
     }
 
     CheckpointedStore multiMasterStore(ShardDescriptor shard) {
@@ -65,8 +82,8 @@ record ReplicaAssembly(
         ReplicaStores stores = checks.storesOf(shard);
         CheckpointedStore store = new CheckpointedStore(
                 stores,
-                directory.live(group),
-                directory.checkpoints(group),
+                host.directory().live(group),
+                host.directory().checkpoints(group),
                 node.disk(),
                 new ReplicaHealth(shard.consensus()));
         store.useChecks(stores);
@@ -74,6 +91,7 @@ record ReplicaAssembly(
     }
 
     CheckpointSchedule multiMasterSchedule() {
-        return new CheckpointSchedule(config.checkpointInterval(), config.checkpointBytes(), System.nanoTime());
+        return new CheckpointSchedule(
+                host.settings().checkpointInterval(), host.settings().checkpointBytes(), System.nanoTime());
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.io.DiskErrors;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
@@ -21,12 +22,24 @@ final class ReplicaStores implements StateStoreFactory, CheckpointStorage.Checks
     private final Path running;
     private final ReplicaChecks checks;
     private volatile boolean openedBefore;
+    private volatile Resumption resumption;
+
+    /** Opens the running state, as {@link StateStoreFactory#resume} does. */
+    interface Resumption {
+        StateStore resume(Path live, Optional<Path> checkpoint, Consumer<StateStoreException> onDamage);
+    }
 
     ReplicaStores(ShardDescriptor shard, StateStoreFactory plain, Path running, ReplicaChecks checks) {
         this.shard = shard;
         this.plain = plain;
         this.running = running;
         this.checks = checks;
+        this.resumption = plain::resume;
+    }
+
+    /** Replaces how the running state is opened. Call it before the first opening. */
+    void resumeWith(Resumption other) {
+        resumption = other;
     }
 
     @Override
@@ -38,7 +51,7 @@ final class ReplicaStores implements StateStoreFactory, CheckpointStorage.Checks
             if (!openedBefore && checkpoint.filter(plain::defersChecks).isPresent() && !checks.tryDefer(shard)) {
                 verify(checkpoint.get(), bytes -> {});
             }
-            StateStore store = plain.resume(live, checkpoint, this::report);
+            StateStore store = resumption.resume(live, checkpoint, this::report);
             openedBefore = true;
             return store;
         } catch (StateStoreException e) {

@@ -231,7 +231,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     private ReplicaAssembly assembly() {
-        return new ReplicaAssembly(settings, directory, nodeContext(), idleStores, checks);
+        return new ReplicaAssembly(resources, nodeContext(), checks, lives.table());
     }
 
     private NodeContext nodeContext() {
