@@ -43,10 +43,13 @@ public final class ClusterOperations {
     private final MetadataShard metadata;
     private final NodeRegistry nodes;
     private final ClusterFacts facts;
+    private final ShardCensus census;
     private final ApplicationCatalog applications;
 
     /** @param applications what this node offers; the others of its cluster are taken to offer the same */
-    public ClusterOperations(MetadataShard metadata, ApplicationCatalog applications, ClusterFacts facts) {
+    public ClusterOperations(
+            MetadataShard metadata, ApplicationCatalog applications, ClusterFacts facts, ShardCensus census) {
+        this.census = census;
         this.facts = facts;
         this.applications = applications;
         this.cluster = metadata.cluster();
@@ -75,6 +78,10 @@ public final class ClusterOperations {
      * Repeating it for one that exists answers with it. A dry run answers with the record that would be written, marked {@code planned}.
      */
     public ShardOps.Created createShard(ShardOps.Create request) {
+        return census.inOrder(() -> create(request));
+    }
+
+    private ShardOps.Created create(ShardOps.Create request) {
         ShardId shard = request.shard();
         String application = request.application();
         boolean standby = request.standby();
@@ -105,6 +112,7 @@ public final class ClusterOperations {
             List<MetadataShard.Change> changes = changesWith(descriptor.peers(), record.key(), before, record.write());
             request.halfOf().map(this::whileRunning).ifPresent(changes::add);
             metadata.replaceAll(changes);
+            census.created(descriptor);
         }
         return new ShardOps.Created(record, request.dryRun());
     }
@@ -187,10 +195,7 @@ public final class ClusterOperations {
     }
 
     private Placement placement(Map<NodeId, NodeRecord> known) {
-        List<ShardDescriptor> shards = listShards(ShardOps.Find.ALL).shards().stream()
-                .map(ShardRecord::descriptor)
-                .toList();
-        return new Placement(shards, node -> known.get(node).zone());
+        return census.placement(metadata, node -> known.get(node).zone());
     }
 
     /** Removes a shard and its data. Repeating it is a no-op. */
@@ -293,8 +298,7 @@ public final class ClusterOperations {
     /** Lists the shards. If the shard that the caller is looking for exists, the others are left out. */
     public ShardOps.Shards listShards(ShardOps.Find request) {
         List<ShardRecord> found = existing(request.lookingFor().map(ShardRecord::key).flatMap(metadata::get).stream());
-        return new ShardOps.Shards(
-                found.isEmpty() ? existing(metadata.list(ShardRecord.PREFIX).values().stream()) : found);
+        return new ShardOps.Shards(found.isEmpty() ? census.existing(metadata) : found);
     }
 
     private static List<ShardRecord> existing(Stream<ObjectNode> documents) {

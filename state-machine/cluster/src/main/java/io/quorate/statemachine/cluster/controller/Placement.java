@@ -20,22 +20,28 @@ import java.util.function.Function;
  * first. Pure.
  */
 final class Placement {
-    private final Map<NodeId, Integer> replicas = new HashMap<>();
-    private final Map<NodeId, Integer> firsts = new HashMap<>();
+    private final Map<NodeId, Integer> replicas;
+    private final Map<NodeId, Integer> firsts;
     private final Function<NodeId, String> zone;
 
-    /**
-     * @param shards that there are
-     * @param zone of a node
-     */
-    Placement(Collection<ShardDescriptor> shards, Function<NodeId, String> zone) {
-        this.zone = zone;
-        for (ShardDescriptor shard : shards) {
+    /** How many replicas each node has, and of how many shards it is the first member. */
+    static final class Counts {
+        private final Map<NodeId, Integer> replicas = new HashMap<>();
+        private final Map<NodeId, Integer> firsts = new HashMap<>();
+
+        void add(ShardDescriptor shard) {
             firsts.merge(shard.peers().get(0).id().node(), 1, Integer::sum);
             for (Peer peer : shard.peers()) {
                 replicas.merge(peer.id().node(), 1, Integer::sum);
             }
         }
+    }
+
+    /** @param zone of a node */
+    Placement(Counts counts, Function<NodeId, String> zone) {
+        this.replicas = Map.copyOf(counts.replicas);
+        this.firsts = Map.copyOf(counts.firsts);
+        this.zone = zone;
     }
 
     /** Names as many of the nodes as are wanted, or all; the first is to lead. Of equals, shards that are made at a time choose others. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.metadata.ShardRecords;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
@@ -50,6 +51,7 @@ public final class ShardReconciler {
     private final ExecutorService threads;
     private final SkipReconciler skips;
     private final Complaints complaints = new Complaints();
+    private final ShardRecords records = new ShardRecords();
     /** Nodes that did not answer in this pass: each costs its timeout once, not once for every shard. */
     private final Map<PeerId, AdminException> silent = new ConcurrentHashMap<>();
 
@@ -71,11 +73,10 @@ public final class ShardReconciler {
         }
         silent.clear();
         List<Callable<Void>> steps = new ArrayList<>();
-        for (ObjectNode document : metadata.list(ShardRecord.PREFIX).values()) {
-            ShardRecord record = ShardRecord.read(document);
-            if (record.state() != ShardRecord.State.REMOVED && !record.awaitsState() && !isComplete(record)) {
+        for (ShardRecord record : records.read(metadata)) {
+            if (needsStep(record)) {
                 steps.add(() -> {
-                    tryToAdvance(metadata, record, document);
+                    tryToAdvance(metadata, record);
                     return null;
                 });
             }
@@ -101,9 +102,16 @@ public final class ShardReconciler {
         }
     }
 
-    private void tryToAdvance(MetadataShard metadata, ShardRecord record, ObjectNode document) {
+    private static boolean needsStep(ShardRecord record) {
+        return record.state() != ShardRecord.State.REMOVED && !record.awaitsState() && !isComplete(record);
+    }
+
+    private void tryToAdvance(MetadataShard metadata, ShardRecord record) {
         try {
-            advance(metadata, record, document);
+            Optional<ObjectNode> document = metadata.get(record.key());
+            document.map(ShardRecord::read)
+                    .filter(ShardReconciler::needsStep)
+                    .ifPresent(latest -> advance(metadata, latest, document.get()));
         } catch (AdminException e) {
             log.warn("shard {} stays {} for now: {}", record.descriptor().shard(), record.state(), e.getMessage());
         }

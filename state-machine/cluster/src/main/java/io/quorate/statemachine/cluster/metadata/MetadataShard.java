@@ -169,7 +169,7 @@ public final class MetadataShard {
         return found;
     }
 
-    private void scan(String prefix, Consumer<KvEntry> each) {
+    void scan(String prefix, Consumer<KvEntry> each) {
         scan(this::query, prefix, each);
     }
 
@@ -274,7 +274,7 @@ public final class MetadataShard {
         return Bytes.utf8(document.toString());
     }
 
-    private static ObjectNode parse(Bytes document) {
+    static ObjectNode parse(Bytes document) {
         try {
             return (ObjectNode) JSON.readTree(document.utf8());
         } catch (JsonProcessingException e) {

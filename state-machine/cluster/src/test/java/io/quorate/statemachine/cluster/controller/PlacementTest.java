@@ -43,7 +43,7 @@ class PlacementTest {
     private static List<ShardDescriptor> placed(int shards, List<NodeId> nodes, int replicas) {
         List<ShardDescriptor> all = new ArrayList<>();
         for (int number = 0; number < shards; number++) {
-            all.add(shard(number, new Placement(all, node -> "").choose(new ShardId("s" + number), nodes, replicas)));
+            all.add(shard(number, placement(all, node -> "").choose(new ShardId("s" + number), nodes, replicas)));
         }
         return all;
     }
@@ -84,7 +84,7 @@ class PlacementTest {
                 node -> "z" + Integer.parseInt(node.value().substring(1)) % zones;
         List<ShardDescriptor> all = new ArrayList<>();
         for (int number = 0; number < shards; number++) {
-            List<NodeId> chosen = new Placement(all, zone).choose(new ShardId("s" + number), nodes(nodes), replicas);
+            List<NodeId> chosen = placement(all, zone).choose(new ShardId("s" + number), nodes(nodes), replicas);
             assertThat(chosen.stream().map(zone).distinct().count())
                     .isEqualTo(Math.min(Math.min(nodes, replicas), Math.min(nodes, zones)));
             all.add(shard(number, chosen));
@@ -100,19 +100,25 @@ class PlacementTest {
                 new NodeId("n4"), "west/a",
                 new NodeId("n5"), "west/a",
                 new NodeId("n6"), "west/b");
-        List<NodeId> chosen = new Placement(List.of(), zones::get).choose(new ShardId("s"), nodes(6), 4);
+        List<NodeId> chosen = placement(List.of(), zones::get).choose(new ShardId("s"), nodes(6), 4);
         assertThat(chosen)
                 .containsExactlyInAnyOrder(new NodeId("n1"), new NodeId("n2"), new NodeId("n4"), new NodeId("n6"));
     }
 
     @Test
     void shardsThatAreMadeAtTheSameTimeAreLedByDifferentNodes() {
-        Placement nothingYet = new Placement(List.of(), node -> "");
+        Placement nothingYet = placement(List.of(), node -> "");
         assertThat(IntStream.range(0, 30)
                         .mapToObj(number -> nothingYet
                                 .choose(new ShardId("s" + number), nodes(3), 3)
                                 .get(0))
                         .distinct())
                 .hasSize(3);
+    }
+
+    private static Placement placement(List<ShardDescriptor> shards, Function<NodeId, String> zone) {
+        Placement.Counts counts = new Placement.Counts();
+        shards.forEach(counts::add);
+        return new Placement(counts, zone);
     }
 }

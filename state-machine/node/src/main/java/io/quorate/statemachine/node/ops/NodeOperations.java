@@ -17,6 +17,7 @@ import io.quorate.statemachine.cluster.controller.ClusterOperations;
 import io.quorate.statemachine.cluster.controller.NodeRegistry;
 import io.quorate.statemachine.cluster.controller.RosterOperations;
 import io.quorate.statemachine.cluster.controller.RouteOperations;
+import io.quorate.statemachine.cluster.controller.ShardCensus;
 import io.quorate.statemachine.cluster.controller.SkipOperations;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
@@ -116,6 +117,7 @@ public final class NodeOperations implements AdminHandler {
     private volatile ExpectedModules expected = ExpectedModules.NONE;
     private final OpenFailures unopened = new OpenFailures(System::nanoTime);
     private final ApplicationCatalog applications;
+    private final ShardCensus census = new ShardCensus();
     private final Map<String, Served> served = new ConcurrentHashMap<>();
     private final StatusOperation status;
 
@@ -475,7 +477,7 @@ public final class NodeOperations implements AdminHandler {
 
     private ClusterOperations cluster() {
         return new ClusterOperations(
-                metadata(), applications, shards().authority().facts());
+                metadata(), applications, shards().authority().facts(), census);
     }
 
     private NodeRegistry nodes() {

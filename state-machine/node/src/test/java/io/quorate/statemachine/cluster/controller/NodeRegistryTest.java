@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.controller;
 
+import io.quorate.statemachine.cluster.controller.ShardCensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -130,7 +131,10 @@ class NodeRegistryTest {
         ShardOps.Create wanted = new ShardOps.Create(
                 new ShardId("s1"), "kv", true, Optional.of(1), List.of(GUEST.node()), true, Consensus.RAFT, false);
         ShardDescriptor shard = new ClusterOperations(
-                        metadata, ApplicationCatalog.of(List.of(KvApplication::new)), ClusterFacts.NONE)
+                        metadata,
+                        ApplicationCatalog.of(List.of(KvApplication::new)),
+                        ClusterFacts.NONE,
+                        new ShardCensus())
                 .createShard(wanted)
                 .record()
                 .descriptor();
