@@ -6,9 +6,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.process.FreePorts;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,6 +42,7 @@ class ReleaseUpgradeTest {
     private static final List<String> NODES = List.of("n1", "n2", "n3");
     private static final String LARGE_ENOUGH_TO_CODE = "0123456789".repeat(10_000);
     private static final int ROUNDS_PER_STAGE = 20;
+    private static final int MANY_SHARDS = 40;
 
     private final List<Integer> ports = FreePorts.pick(NODES.size());
     private final String servers =
@@ -82,6 +91,13 @@ class ReleaseUpgradeTest {
         levelNine = Optional.of(new LevelNineExchange(servers, directory));
         goesBack = true;
         upgradeAllEngines("70b7030e");
+        try (QuorateClient client = QuorateClient.of(servers.split(","))) {
+            for (int i = 0; i < MANY_SHARDS; i++) {
+                KvClient shard = KvClient.of(client.shard(new ShardId("many-" + i)));
+                assertThat(shard.get(Bytes.utf8("before"))).isPresent();
+                assertThat(shard.get(Bytes.utf8("mixed"))).isPresent();
+            }
+        }
     }
 
     private void upgradeAllEngines(String commit) throws Exception {
@@ -123,6 +139,9 @@ class ReleaseUpgradeTest {
             assertBundleNamesOldNodes();
         }
         upgrade("n2");
+        if (goesBack) {
+            writeToManyShards("mixed");
+        }
         lead("n3");
         exchangeData(current, release, "old-leader");
         upgrade("n3");
@@ -176,6 +195,40 @@ class ReleaseUpgradeTest {
         }
         if (levelNine.isPresent()) {
             ledShards.add(levelNine.get().createShard(release));
+        }
+        if (goesBack) {
+            createManyShards();
+        }
+    }
+
+    /** With this many, elections take turns and stores start asleep. */
+    private void createManyShards() throws Exception {
+        try (ClusterCalls calls = new ClusterCalls(
+                List.of(servers.split(",")),
+                Optional.empty(),
+                Duration.ofMinutes(1),
+                Duration.ofMinutes(1),
+                line -> {})) {
+            for (int i = 0; i < MANY_SHARDS; i++) {
+                Consensus engine = i % 2 == 0 ? Consensus.RAFT : Consensus.of("paxos");
+                calls.onMetadata(
+                        ShardOps.CREATE,
+                        ShardOps.Create.of(new ShardId("many-" + i), "kv", false, List.of(), 3, engine));
+            }
+            for (int i = 0; i < MANY_SHARDS; i++) {
+                calls.awaitLeader(new ShardId("many-" + i), calls.deadline());
+            }
+        }
+        writeToManyShards("before");
+        run(release, "snapshot take many-0");
+        run(release, "snapshot take many-1");
+    }
+
+    private void writeToManyShards(String key) {
+        try (QuorateClient client = QuorateClient.of(servers.split(","))) {
+            for (int i = 0; i < MANY_SHARDS; i++) {
+                KvClient.of(client.shard(new ShardId("many-" + i))).put(Bytes.utf8(key), Bytes.utf8(key));
+            }
         }
     }
 

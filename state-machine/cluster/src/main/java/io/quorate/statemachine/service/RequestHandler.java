@@ -194,6 +194,9 @@ final class RequestHandler {
             return new Location(locate.id(), Optional.empty(), Optional.empty(), Optional.empty(), 0, Lsn.ZERO, others);
         }
         LogStatus now = shard.get().status();
+        if (now.leader().isEmpty()) {
+            served.locator().wantLeader(locate.shard());
+        }
         // An older client would search for a leader until its deadline. Once it sends its request here, the refusal
         // tells it why.
         boolean tooOld = isTooOldFor(shard.get());

@@ -27,6 +27,9 @@ public interface ShardLocator {
         return false;
     }
 
+    /** Notes that a client has asked for a shard whose local replica knows no leader. */
+    default void wantLeader(ShardId shard) {}
+
     /** Names all peers of the shards that are served here: somebody to ask next. */
     static ShardLocator neighbours(ShardDirectory shards) {
         return shard -> {

@@ -38,4 +38,9 @@ record InformedLocator(ShardHost host) implements ShardLocator {
     public boolean isSuperseded(HostedShard replica) {
         return host.authority().rule(replica) != Ruling.SERVE;
     }
+
+    @Override
+    public void wantLeader(ShardId shard) {
+        host.served().hurry(shard);
+    }
 }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.raft.election.ElectionCrowd;
 import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.wal.engine.Ticker;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -23,10 +24,10 @@ record GroupResources(
     }
 
     /** Must be called after the group's log is opened, and before the group starts. */
-    void install(RaftServer.Division division, ElectionTimes times) {
+    void install(RaftServer.Division division, ElectionTimes times, BooleanSupplier wanted) {
         SharedServerPool.install(division, serverPool);
         caches.admit(division);
-        PauseAwareTimeouts.install(division, times::trustMillis, times::longestMillis, crowd);
+        PauseAwareTimeouts.install(division, times::trustMillis, times::longestMillis, crowd, wanted);
         if (crowd.isCrowded()) { // A few write buffers are not worth a mapping.
             buffers.install(division);
         }

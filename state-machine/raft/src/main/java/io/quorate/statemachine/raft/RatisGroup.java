@@ -84,6 +84,9 @@ final class RatisGroup implements ConsensusGroup {
     private final WitnessLeader witness;
     private final GroupResources resources;
 
+    /** Whether a client has asked for this group since it last learned of a leader. */
+    private volatile boolean wanted;
+
     /** The state machine of a hosted shard. */
     private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
         private final Runnable reopen;
@@ -97,7 +100,7 @@ final class RatisGroup implements ConsensusGroup {
         @Override
         public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
             super.initialize(server, groupId, storage);
-            resources.install(server.getDivision(groupId), node.times());
+            resources.install(server.getDivision(groupId), node.times(), () -> wanted);
         }
 
         /**
@@ -146,6 +149,7 @@ final class RatisGroup implements ConsensusGroup {
         @Override
         public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
             super.notifyLeaderChanged(member, newLeader);
+            wanted = false;
             if (!member.getPeerId().equals(newLeader)) {
                 view.leader().map(Peer::address).ifPresent(node.nodes()::watch);
             }
@@ -413,6 +417,9 @@ final class RatisGroup implements ConsensusGroup {
     @Override
     public void hurry() {
         context.senders().hurry();
+        if (!wanted && resources.crowd().isCrowded() && view.leader().isEmpty()) {
+            wanted = true;
+        }
     }
 
     /** Answers another member's question about this replica's elections or log. */

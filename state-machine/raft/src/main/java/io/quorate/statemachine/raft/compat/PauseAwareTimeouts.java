@@ -13,7 +13,7 @@ import org.apache.ratis.util.TimeDuration;
  * Keeps Ratis from taking this node's own pause for the silence of others. After a pause, its leader would step down for lack of answers
  * ({@code LeaderStateImpl.checkLeadership}, 3.3.0), and its follower would grant a pre-vote ({@code FollowerState.isCurrentLeaderValid}).
  * Both judge while they hold the division's lock, and get the extended timeouts. Ratis reads the length of its sleeps without that lock,
- * and gets the configured ones. On a node with many groups, it first waits here for its turn, or gets a longer upper bound.
+ * and gets the configured ones. On a node with many groups, it first waits here for its turn, or gets longer ones.
  */
 public final class PauseAwareTimeouts implements DivisionProperties {
     private static final PrivateMember PROPERTIES =
@@ -39,8 +39,13 @@ public final class PauseAwareTimeouts implements DivisionProperties {
         /** Returns what is added to the timeouts whose expiry takes no turn. */
         long spreadMillis();
 
-        /** Blocks until a group without a leader may begin its election timeout. */
-        void awaitTurn(BooleanSupplier lacksLeader);
+        /**
+         * Blocks until a group without a leader may begin its election timeout.
+         *
+         * @param electing the turn lasts while this is true
+         * @param wanted whether a client waits for the group
+         */
+        void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted);
     }
 
     private final RaftServer.Division division;
@@ -48,11 +53,20 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     private final LongSupplier trustMillis;
     private final LongSupplier longestMillis;
     private final Crowd crowd;
+    private final BooleanSupplier wanted;
     private final AtomicLong turns = new AtomicLong();
 
+    /** What is added to the timeout that the follower's timer is drawing. Ratis reads the lower bound first, and then the upper one. */
+    private volatile long addedMillis;
+
     private PauseAwareTimeouts(
-            RaftServer.Division division, LongSupplier trustMillis, LongSupplier longestMillis, Crowd crowd) {
+            RaftServer.Division division,
+            LongSupplier trustMillis,
+            LongSupplier longestMillis,
+            Crowd crowd,
+            BooleanSupplier wanted) {
         this.crowd = crowd;
+        this.wanted = wanted;
         this.division = division;
         this.configured = division.properties();
         this.trustMillis = trustMillis;
@@ -61,9 +75,13 @@ public final class PauseAwareTimeouts implements DivisionProperties {
 
     /** Replaces the division's timeouts. Must be called before the group starts. */
     public static void install(
-            RaftServer.Division division, LongSupplier trustMillis, LongSupplier longestMillis, Crowd crowd) {
+            RaftServer.Division division,
+            LongSupplier trustMillis,
+            LongSupplier longestMillis,
+            Crowd crowd,
+            BooleanSupplier wanted) {
         STEP_DOWN_WAIT.set(division, millis(division.properties().maxRpcTimeoutMs()));
-        PROPERTIES.set(division, new PauseAwareTimeouts(division, trustMillis, longestMillis, crowd));
+        PROPERTIES.set(division, new PauseAwareTimeouts(division, trustMillis, longestMillis, crowd, wanted));
         if (crowd.isCrowded()) {
             END_FIRST_ELECTION.invoke(division, "many groups");
         }
@@ -72,6 +90,11 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     private boolean lacksLeader() {
         return division.getInfo().getLeaderId() == null
                 && !division.getInfo().getLifeCycleState().isClosingOrClosed();
+    }
+
+    /** Returns true while a new leader opens its streams and replays its log, which costs more than the election. */
+    private boolean isSettling() {
+        return division.getInfo().isLeader() && !division.getInfo().isLeaderReady();
     }
 
     /** A leader that has removed itself sleeps this long with the lock held, so the extension has a bound. */
@@ -86,7 +109,12 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     public int minRpcTimeoutMs() {
         if (crowd.isCrowded() && RatisThreads.isTimingAFollower() && !Thread.holdsLock(division)) {
             long turn = turns.incrementAndGet(); // This ends the turn of an election that was lost.
-            crowd.awaitTurn(() -> turns.get() == turn && lacksLeader());
+            if (lacksLeader()) {
+                crowd.awaitTurn(() -> turns.get() == turn && lacksLeader() || isSettling(), wanted);
+            }
+            // A follower whose timeout expires forgets its leader, and then refuses the shared heartbeats.
+            addedMillis = lacksLeader() ? 0 : crowd.spreadMillis();
+            return (int) (configured.minRpcTimeoutMs() + addedMillis);
         }
         return configured.minRpcTimeoutMs();
     }
@@ -96,8 +124,8 @@ public final class PauseAwareTimeouts implements DivisionProperties {
         if (Thread.holdsLock(division)) {
             return millis(Math.min(longestMillis.getAsLong() + crowd.spreadMillis(), Integer.MAX_VALUE));
         }
-        boolean hadTurn = RatisThreads.isTimingAFollower() && lacksLeader();
-        return millis(configured.maxRpcTimeoutMs() + (hadTurn ? 0 : crowd.spreadMillis()));
+        boolean timing = crowd.isCrowded() && RatisThreads.isTimingAFollower();
+        return millis(configured.maxRpcTimeoutMs() + (timing ? 2 * addedMillis : crowd.spreadMillis()));
     }
 
     @Override

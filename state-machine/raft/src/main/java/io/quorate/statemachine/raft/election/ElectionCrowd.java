@@ -12,13 +12,15 @@ import java.util.function.BooleanSupplier;
  */
 public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
     private static final int FEW_GROUPS = 16;
+    static final int LEADERLESS_AT_ONCE =
+            Math.min(2 * FEW_GROUPS, 6 * Math.max(2, Runtime.getRuntime().availableProcessors()));
     private static final long SPREAD_MILLIS_PER_GROUP = 40;
     private static final long MAX_SPREAD_MILLIS = 10_000;
 
     private final ElectionTurns successions = new ElectionTurns(FEW_GROUPS, Duration.ofSeconds(2));
 
-    /** Most of such a turn is the election timeout, so there are more of them. */
-    private final ElectionTurns leaderless = new ElectionTurns(2 * FEW_GROUPS, Duration.ofSeconds(10));
+    /** Such a turn lasts from the start of the election timeout until the new leader is ready. */
+    private final ElectionTurns leaderless = new ElectionTurns(LEADERLESS_AT_ONCE, Duration.ofSeconds(10));
 
     private volatile long groups;
 
@@ -56,8 +58,8 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
 
     /** Holds the thread that times a follower without a leader until it is that group's turn. An interrupt ends the wait, and is kept. */
     @Override
-    public void awaitTurn(BooleanSupplier lacksLeader) {
-        if (!isCrowded() || !lacksLeader.getAsBoolean()) {
+    public void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted) {
+        if (!isCrowded() || !electing.getAsBoolean()) {
             return;
         }
         CountDownLatch released = new CountDownLatch(1);
@@ -65,11 +67,16 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
         ElectionTurns.Attempt attempt = new ElectionTurns.Attempt() {
             @Override
             public boolean isNeeded() {
-                boolean needed = !abandoned.get() && lacksLeader.getAsBoolean();
+                boolean needed = !abandoned.get() && electing.getAsBoolean();
                 if (!needed) {
                     released.countDown();
                 }
                 return needed;
+            }
+
+            @Override
+            public boolean isUrgent() {
+                return wanted.getAsBoolean();
             }
 
             @Override

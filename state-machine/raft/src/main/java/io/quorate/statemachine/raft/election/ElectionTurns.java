@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 
 /**
@@ -12,12 +13,17 @@ import java.util.Queue;
  */
 public final class ElectionTurns {
 
-    /** One group's attempt to get a leader. Neither method may block. */
+    /** One group's attempt to get a leader. No method may block. */
     public interface Attempt {
         /** Returns false once the group has a leader that it hears. */
         boolean isNeeded();
 
         void begin();
+
+        /** Returns true if a client waits for the group. */
+        default boolean isUrgent() {
+            return false;
+        }
     }
 
     private record Running(Attempt attempt, long sinceNanos) {}
@@ -26,6 +32,7 @@ public final class ElectionTurns {
     private final Queue<Attempt> waiting = new ArrayDeque<>();
     private final int atOnce;
     private final long turnNanos;
+    private boolean urgentIsNext = true;
 
     /** @param turn after how long a group that finds no majority makes room for another */
     ElectionTurns(int atOnce, Duration turn) {
@@ -47,12 +54,21 @@ public final class ElectionTurns {
         running.removeIf(turn ->
                 nowNanos - turn.sinceNanos() >= turnNanos || !turn.attempt().isNeeded());
         while (running.size() < atOnce && !waiting.isEmpty()) {
-            Attempt next = waiting.remove();
+            Attempt next = takeNext();
             if (next.isNeeded()) {
                 begin(next, nowNanos);
             }
         }
         return !waiting.isEmpty();
+    }
+
+    /** Urgent attempts get every other turn, so that those which cannot succeed do not starve the rest. */
+    private Attempt takeNext() {
+        Optional<Attempt> urgent =
+                urgentIsNext ? waiting.stream().filter(Attempt::isUrgent).findFirst() : Optional.empty();
+        urgentIsNext = urgent.isEmpty();
+        urgent.ifPresent(waiting::remove);
+        return urgent.orElseGet(waiting::remove);
     }
 
     private void begin(Attempt attempt, long nowNanos) {

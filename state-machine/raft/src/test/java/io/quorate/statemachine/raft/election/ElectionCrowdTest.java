@@ -2,6 +2,9 @@ package io.quorate.statemachine.raft.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -15,13 +18,13 @@ class ElectionCrowdTest {
 
     private void takeAllTurns(BooleanSupplier lacksLeader) {
         crowd.setGroups(1_000);
-        for (int group = 0; group < 32; group++) {
-            crowd.awaitTurn(lacksLeader);
+        for (int group = 0; group < ElectionCrowd.LEADERLESS_AT_ONCE; group++) {
+            crowd.awaitTurn(lacksLeader, () -> false);
         }
     }
 
     private Thread waiting(BooleanSupplier lacksLeader) {
-        Thread follower = new Thread(() -> crowd.awaitTurn(lacksLeader));
+        Thread follower = new Thread(() -> crowd.awaitTurn(lacksLeader, () -> false));
         follower.start();
         Awaitility.await().until(() -> follower.getState() == Thread.State.WAITING);
         return follower;
@@ -31,7 +34,7 @@ class ElectionCrowdTest {
     void aNodeWithFewGroupsIsNotAffected() {
         crowd.setGroups(16);
         for (int election = 0; election < 100; election++) {
-            crowd.awaitTurn(() -> true);
+            crowd.awaitTurn(() -> true, () -> false);
         }
         assertThat(crowd.spreadMillis()).isZero();
         assertThat(crowd.advance(System.nanoTime())).isFalse();
@@ -50,7 +53,7 @@ class ElectionCrowdTest {
         long start = System.nanoTime();
         AtomicBoolean electing = new AtomicBoolean(true);
         takeAllTurns(electing::get);
-        crowd.awaitTurn(() -> false);
+        crowd.awaitTurn(() -> false, () -> false);
         Thread follower = waiting(() -> true);
         assertThat(crowd.advance(start)).isTrue();
         electing.set(false);
@@ -71,5 +74,33 @@ class ElectionCrowdTest {
                 .isFalse();
         led.join();
         takeAllTurns(() -> true);
+    }
+
+    /** An attempt that notes its name when it begins, and never finds a leader. */
+    private record Hopeless(String name, boolean isUrgent, List<String> begun) implements ElectionTurns.Attempt {
+        @Override
+        public boolean isNeeded() {
+            return true;
+        }
+
+        @Override
+        public void begin() {
+            begun.add(name);
+        }
+    }
+
+    @Test
+    void groupsThatClientsWaitForGetEveryOtherTurn() {
+        ElectionTurns turns = new ElectionTurns(1, Duration.ofNanos(1));
+        List<String> begun = new ArrayList<>();
+        for (String name : List.of("running", "a", "b", "c", "urgent-1", "urgent-2")) {
+            turns.add(new Hopeless(name, name.startsWith("urgent"), begun), 0);
+        }
+
+        for (long now = 1; now <= 5; now++) {
+            turns.advance(now);
+        }
+
+        assertThat(begun).containsExactly("running", "urgent-1", "a", "urgent-2", "b", "c");
     }
 }

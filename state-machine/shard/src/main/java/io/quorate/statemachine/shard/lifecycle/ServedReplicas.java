@@ -146,6 +146,13 @@ public final class ServedReplicas {
         }
     }
 
+    /** Tells a shard's engine that a client waits for it. */
+    public void hurry(ShardId shard) {
+        if (replica(shard).orElse(null) instanceof ShardReplica replica) {
+            replica.group().hurry();
+        }
+    }
+
     /** Returns the replicas that are not idle. Those with a problem, slots, timers, striped objects or a guard never are, nor are standbys. */
     public Collection<HostedShard> active() {
         List<HostedShard> active = new ArrayList<>(multiMaster());
