@@ -52,10 +52,13 @@ import org.slf4j.LoggerFactory;
  * QuorateServer server = QuorateServer.builder(node).http("127.0.0.1:8001").failover().start();
  * }</pre>
  *
- * <p>HTTP starts first and stops last, so that health checks are answered while the node recovers and while it drains. Thread-safe.
+ * <p>HTTP starts after the node, so that it does not delay the node's first vote, but at most a second after the start began. It stops
+ * last. Health checks are therefore answered while the node recovers and while it drains. Thread-safe.
  */
 public final class QuorateServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateServer.class);
+
+    private static final long HTTP_DELAY_MILLIS = 1000;
 
     private final NodeId name;
     private final Duration drainTimeout;
@@ -114,15 +117,8 @@ public final class QuorateServer implements AutoCloseable {
     private void open(ServerBuilder settings) throws IOException {
         Optional<TlsMaterial> tls = settings.node.tls().map(TlsMaterial::load);
         registerMetrics(settings);
-        if (settings.http.isPresent()) {
-            http = Optional.of(startHttp(settings, tls));
-        }
-        if (settings.probes.isPresent()) {
-            probes = Optional.of(startProbes(settings.probes.get(), tls));
-        }
-        QuorateNode opened = PortBinding.start(
-                "listen", "listen", ListenAddress.parse(settings.node.listen()), settings.node::start);
-        node = Optional.of(opened);
+        QuorateNode opened = startNodeAndHttp(settings, tls);
+
         failover = settings.failover.map(timings -> Failover.start(opened, timings.get()));
         failover.ifPresent(started -> new HealthMetrics(metrics, started).register());
         failover.ifPresent(started -> PlannerMetrics.register(metrics, started::activity));
@@ -132,6 +128,31 @@ public final class QuorateServer implements AutoCloseable {
         NodeModules.attach(opened, new RuntimeSupport(samples));
         health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
+    }
+
+    private QuorateNode startNodeAndHttp(ServerBuilder settings, Optional<TlsMaterial> tls) throws IOException {
+        if (settings.http.isPresent()) {
+            PortBinding.check("http", "serve HTTP", settings.http.get());
+        }
+        if (settings.probes.isPresent()) {
+            PortBinding.check("probes", "serve probes", settings.probes.get());
+        }
+        try (DeferredStart ports =
+                new DeferredStart(threads, name + "-start-http", HTTP_DELAY_MILLIS, () -> startPorts(settings, tls))) {
+            node = Optional.of(PortBinding.start(
+                    "listen", "listen", ListenAddress.parse(settings.node.listen()), settings.node::start));
+            ports.finish();
+            return node.get();
+        }
+    }
+
+    private void startPorts(ServerBuilder settings, Optional<TlsMaterial> tls) throws IOException {
+        if (settings.http.isPresent() && http.isEmpty()) {
+            http = Optional.of(startHttp(settings, tls));
+        }
+        if (settings.probes.isPresent()) {
+            probes = Optional.of(startProbes(settings.probes.get(), tls));
+        }
     }
 
     private void registerMetrics(ServerBuilder settings) {

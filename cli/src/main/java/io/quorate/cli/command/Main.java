@@ -1,5 +1,6 @@
 package io.quorate.cli.command;
 
+import io.quorate.cli.command.cluster.EarlyStart;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Commands;
 import io.quorate.cli.command.support.Converters;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.UsageMessageSpec;
@@ -31,17 +33,24 @@ public final class Main {
     }
 
     private static int run(String[] decoded) {
-        CommandLine root = commandLineFor(decoded)
-                .setOut(StandardOutput.ofProcess())
-                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
         String[] args;
         try {
             args = ProcessArguments.asUtf8(decoded);
         } catch (IllegalArgumentException e) {
+            CommandLine root = commandLineOfProcess(decoded);
             ErrorReport.report(root, Commands.wantsJson(root, List.of(decoded)), ExitCode.USAGE, e.getMessage());
             return ExitCode.USAGE.status();
         }
+        Optional<EarlyStart> node = EarlyStart.of(args);
+        CommandLine root = commandLineOfProcess(decoded);
+        node.ifPresent(started -> started.handTo(root));
         return root.execute(args);
+    }
+
+    private static CommandLine commandLineOfProcess(String[] arguments) {
+        return commandLineFor(arguments)
+                .setOut(StandardOutput.ofProcess())
+                .setErr(new PrintWriter(System.err, true, StandardCharsets.UTF_8));
     }
 
     /** The whole command tree, writing to this process' standard output and error. */

@@ -56,7 +56,7 @@ public final class NodeDaemon implements AutoCloseable {
     /** As {@link #start(DaemonConfig, ApplicationCatalog)}, with other periods than users get. */
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications, Periods periods)
             throws IOException {
-        DaemonThreads.unstarted("load-rocksdb", NodeDaemon::loadRocksDb).start();
+        preload();
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
             return new NodeDaemon(config, startServer(config, jars.catalog(), periods), jars);
@@ -67,7 +67,11 @@ public final class NodeDaemon implements AutoCloseable {
         }
     }
 
-    /** Unpacks the native library while the HTTP server starts. */
+    /** Begins to unpack RocksDB's native library on another thread. */
+    public static void preload() {
+        DaemonThreads.unstarted("load-rocksdb", NodeDaemon::loadRocksDb).start();
+    }
+
     private static void loadRocksDb() {
         try {
             NativeLibrary.load();

@@ -2,6 +2,7 @@ package io.quorate.server.net;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.net.ServerSocket;
 
 /** Explains a failure to bind a port in terms of the setting that names it. */
 public final class PortBinding {
@@ -39,5 +40,16 @@ public final class PortBinding {
             }
             throw e;
         }
+    }
+
+    /** Fails as {@link #start} would, and leaves the port free. */
+    public static void check(String setting, String purpose, ListenAddress address) throws IOException {
+        start(setting, purpose, address, () -> {
+            try (ServerSocket socket = new ServerSocket()) {
+                socket.setReuseAddress(true);
+                socket.bind(address.resolve());
+                return socket.getLocalPort();
+            }
+        });
     }
 }

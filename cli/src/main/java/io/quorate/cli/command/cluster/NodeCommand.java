@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -68,20 +69,30 @@ public final class NodeCommand implements Callable<Integer> {
             description = "End at once when the process that holds standard input ends, however it does.")
     private boolean endWithParent;
 
+    private Optional<EarlyStart> early = Optional.empty();
+
+    void takeOver(EarlyStart started) {
+        early = Optional.of(started);
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
-        DaemonConfig config = ConfigFile.read(Converters.readable(spec, "--config", file));
-        StartCheck findings = StartCheck.of(config);
+        DaemonConfig config =
+                early.isPresent() ? early.get().config() : ConfigFile.read(Converters.readable(spec, "--config", file));
+        StartCheck findings = early.map(EarlyStart::findings).orElseGet(() -> StartCheck.of(config));
         if (check) {
             return report(config, findings);
         }
-        LogSetup.forNode(config.node(), config.log());
+        if (early.isEmpty()) {
+            LogSetup.forNode(config.node(), config.log());
+        }
         if (endWithParent) {
             ParentWatch.haltWhenParentGone();
         }
         CountDownLatch stop = new CountDownLatch(1);
         CountDownLatch stopped = new CountDownLatch(1);
-        try (NodeDaemon daemon = NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
+        try (NodeDaemon daemon =
+                early.isPresent() ? early.get().daemon() : NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
             Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop, stopped), "stop"));
             findings.problems().forEach(problem -> note(config, "warning: " + problem.message()));
             findings.warnings().forEach(warning -> note(config, "warning: " + warning));
