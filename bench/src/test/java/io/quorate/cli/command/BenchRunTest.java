@@ -49,8 +49,11 @@ class BenchRunTest {
     @Tag("release")
     @Test
     void idleShardsAreMeasuredAtEachStep() throws Exception {
-        String command = "bench idle --consensus paxos --shards 1,20 --settle 0s --duration 1s --json";
-        JsonNode steps = json(run(List.of(QUICK), command.split(" ")).out()).path("steps");
+        String command = "bench idle --consensus paxos --shards 1,20 --settle 0s --duration 1s --restart --json";
+        JsonNode report = json(run(List.of(QUICK), command.split(" ")).out());
+        assertThat(report.path("restarts").findValuesAsText("shards")).containsExactly("20");
+        assertThat(report.at("/restarts/0/failoverSeconds").isNumber()).isTrue();
+        JsonNode steps = report.path("steps");
         assertThat(steps.findValuesAsText("shards")).containsExactly("1", "20");
         assertThat(steps.findValuesAsText("node")).containsExactly("n1", "n2", "n3", "n1", "n2", "n3");
         for (String growing : List.of("liveHeapBytes", "openFiles")) {

@@ -44,7 +44,7 @@ public record IdleBenchmark(
     private static final int NODES = Quorate.SERVERS;
     static final int MAX_SHARDS = 10_000;
     static final Bytes KEY = Bytes.utf8("key");
-    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A shard writes one checkpoint after its last write. With the default interval, that would fall into the measurement. */
     private static final String NO_CHECKPOINT = "checkpoint:\n  interval: 24h\n";
@@ -59,8 +59,12 @@ public record IdleBenchmark(
         }
     }
 
-    /** Measures one engine, and ends the processes. */
-    public List<IdleReport.Step> run(Consensus consensus, LaunchSettings launch)
+    /**
+     * Measures one engine, and ends the processes.
+     *
+     * @param restart whether the nodes are killed and restarted after the last step
+     */
+    public IdleReport run(Consensus consensus, LaunchSettings launch, boolean restart)
             throws IOException, InterruptedException {
         String settings = "preset: " + preset + "\n" + NO_CHECKPOINT;
         try (NodeProcesses nodes = launch.nodes(NODES, settings)) {
@@ -87,7 +91,9 @@ public record IdleBenchmark(
                     "a new client wrote to all %,d idle shards in %.1f s",
                     created,
                     (System.nanoTime() - woken) / 1e9));
-            return steps;
+            return new IdleReport(
+                    steps,
+                    restart && created > 0 ? List.of(RestartBenchmark.run(nodes, consensus, created)) : List.of());
         }
     }
 
@@ -136,20 +142,25 @@ public record IdleBenchmark(
 
     /** Writes {@link #KEY} to each shard, and returns the LSNs. */
     static List<Lsn> writeToEach(NodeProcesses nodes, int from, int to) {
-        Bytes put = KvCommand.put(KEY, Bytes.utf8("value")).encode();
         try (QuorateClient client = nodes.client(NODES, TIMEOUT)) {
-            var answers = IntStream.range(from, to)
-                    .mapToObj(number -> client.shard(shard(number)).append(put))
-                    .toList();
-            List<Lsn> written = new ArrayList<>();
-            for (int number = from; number < to; number++) {
-                AppendOutcome outcome = answers.get(number - from).join();
-                if (!(outcome instanceof AppendOutcome.Committed committed)) {
-                    throw new ProcessFailedException("a write to shard " + shard(number) + " ended as " + outcome);
-                }
-                written.add(committed.lsn());
-            }
-            return written;
+            return writeToEach(client, from, to);
         }
+    }
+
+    static List<Lsn> writeToEach(QuorateClient client, int from, int to) {
+        Bytes put = KvCommand.put(KEY, Bytes.utf8("value")).encode();
+
+        var answers = IntStream.range(from, to)
+                .mapToObj(number -> client.shard(shard(number)).append(put))
+                .toList();
+        List<Lsn> written = new ArrayList<>();
+        for (int number = from; number < to; number++) {
+            AppendOutcome outcome = answers.get(number - from).join();
+            if (!(outcome instanceof AppendOutcome.Committed committed)) {
+                throw new ProcessFailedException("a write to shard " + shard(number) + " ended as " + outcome);
+            }
+            written.add(committed.lsn());
+        }
+        return written;
     }
 }

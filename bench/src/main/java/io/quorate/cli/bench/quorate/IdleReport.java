@@ -7,11 +7,40 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /** What idle shards cost, for each engine and number of shards. */
-public record IdleReport(List<Step> steps) implements BenchResult {
+public record IdleReport(List<Step> steps, List<Restart> restarts) implements BenchResult {
     private static final double MIB = 1 << 20;
 
     public IdleReport {
         steps = List.copyOf(steps);
+        restarts = List.copyOf(restarts);
+    }
+
+    /**
+     * A kill of all nodes, and then of one. The first three times count from the start of the processes.
+     *
+     * @param portsSeconds until all nodes listen, from when they answer requests for votes
+     * @param firstWriteSeconds until one chosen shard has taken a write
+     * @param allWritesSeconds until every shard has
+     * @param failoverSeconds from the kill of one node until every shard has taken another write
+     */
+    public record Restart(
+            String consensus,
+            int shards,
+            double portsSeconds,
+            double firstWriteSeconds,
+            double allWritesSeconds,
+            double failoverSeconds) {
+        private String row() {
+            return String.format(
+                    Locale.ROOT,
+                    "%-8s %6d %9.1f s %10.1f s %9.1f s %17.1f s",
+                    consensus,
+                    shards,
+                    portsSeconds,
+                    firstWriteSeconds,
+                    allWritesSeconds,
+                    failoverSeconds);
+        }
     }
 
     /**
@@ -58,6 +87,18 @@ public record IdleReport(List<Step> steps) implements BenchResult {
 
     @Override
     public String text() {
+        return restarts.isEmpty()
+                ? costs()
+                : restarts.stream()
+                        .map(Restart::row)
+                        .collect(Collectors.joining(
+                                "\n",
+                                costs()
+                                        + "\n\nengine   shards  ports open  first write  all writes  after one is killed\n",
+                                ""));
+    }
+
+    private String costs() {
         return steps.stream()
                 .map(Step::row)
                 .collect(Collectors.joining(

@@ -61,6 +61,11 @@ final class BenchIdleCommand extends MeasuringCommand {
             description = "How long each measurement lasts; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
+    @Option(
+            names = "--restart",
+            description = "At the end, kill all nodes and then one, and measure how soon the shards take writes again.")
+    private boolean restart;
+
     @Mixin
     private BenchEngines engines;
 
@@ -72,9 +77,12 @@ final class BenchIdleCommand extends MeasuringCommand {
         IdleBenchmark benchmark =
                 checked("--shards: ", () -> new IdleBenchmark(shards, preset, settle, duration, output::progress));
         List<IdleReport.Step> steps = new ArrayList<>();
+        List<IdleReport.Restart> restarts = new ArrayList<>();
         for (Consensus engine : engines.withLeader()) {
-            steps.addAll(benchmark.run(engine, nodes.launch("idle-" + engine.engine())));
+            IdleReport report = benchmark.run(engine, nodes.launch("idle-" + engine.engine()), restart);
+            steps.addAll(report.steps());
+            restarts.addAll(report.restarts());
         }
-        return new IdleReport(steps);
+        return new IdleReport(steps, restarts);
     }
 }
