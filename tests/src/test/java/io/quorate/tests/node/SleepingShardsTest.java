@@ -1,5 +1,6 @@
 package io.quorate.tests.node;
 
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -50,7 +51,7 @@ class SleepingShardsTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 assertThat(createTogether(admin).values()).hasSize(3).allMatch(first -> first >= 10);
-                put(nodes, "first");
+                ClusterCalls calls = NodeModules.calls(admin); SHARDS.forEach(shard -> calls.awaitLeader(shard, calls.deadline())); put(nodes, "first");
                 CHECKPOINTED.forEach(admin.typed()::checkpoint);
                 put(nodes, "second");
             }
