@@ -27,6 +27,11 @@ public interface ShardLocator {
         return false;
     }
 
+    /** Returns true if this node stores the shard and is about to open it. A client that asks for it makes that sooner. */
+    default boolean wantOpened(ShardId shard) {
+        return false;
+    }
+
     /** Notes that a client has asked for a shard whose local replica knows no leader. */
     default void wantLeader(ShardId shard) {}
 

@@ -43,4 +43,9 @@ record InformedLocator(ShardHost host) implements ShardLocator {
     public void wantLeader(ShardId shard) {
         host.served().hurry(shard);
     }
+
+    @Override
+    public boolean wantOpened(ShardId shard) {
+        return host.served().wantOpened(shard);
+    }
 }

@@ -35,6 +35,7 @@ public final class ServedReplicas {
     private final PeerId self;
     private final AdmittedGroups groups;
     private final ActiveReplicas activity;
+    private final OpeningOrder openings = new OpeningOrder();
 
     /** By group. A replica is added when its engine attaches it. */
     private final Map<UUID, Served> served = new ConcurrentHashMap<>();
@@ -144,6 +145,15 @@ public final class ServedReplicas {
         if (replica(shard).orElse(null) instanceof ShardReplica replica) {
             replica.activity().note();
         }
+    }
+
+    OpeningOrder openings() {
+        return openings;
+    }
+
+    /** Returns true if the node is starting and has not opened a stored shard yet. It then opens that one next. */
+    public boolean wantOpened(ShardId shard) {
+        return replica(shard).isEmpty() && openings.want(shard);
     }
 
     /** Tells a shard's engine that a client waits for it. */

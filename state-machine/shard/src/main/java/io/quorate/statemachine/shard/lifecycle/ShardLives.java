@@ -1,6 +1,5 @@
 package io.quorate.statemachine.shard.lifecycle;
 
-import io.quorate.statemachine.concurrent.ParallelSteps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogChain;
@@ -34,7 +33,6 @@ import io.quorate.wal.recovery.LogSalvage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,6 +126,7 @@ final class ShardLives {
         damaged.forEach((group, what) -> quarantine(file(group), Event.QUARANTINE, what));
         for (ShardDescriptor shard : table.descriptors()) {
 
+            served.openings().expect(shard.shard());
             resumeLeaving(shard);
             offer(shard.groupId(), Event.LEAVE_FAILED);
             if (table.stateOf(shard).stage() == Stage.OPEN) {
@@ -207,7 +206,7 @@ final class ShardLives {
 
     /** Opens the groups that are not open yet, and resumes what a crash interrupted; once the port is open. */
     synchronized void recover(ThreadOwner threads) throws IOException {
-        List<ParallelSteps.Step> openings = new ArrayList<>();
+
         for (ShardDescriptor shard : table.descriptors()) {
             ShardFile file = file(shard.groupId());
             ConsensusEngine engine = engine(shard);
@@ -215,7 +214,7 @@ final class ShardLives {
                 continue; // CREATING: its creator asks again
             }
             if (!served.contains(shard.groupId()) && engine.opensInParallel()) {
-                openings.add(() -> openUnlessDamaged(file));
+                served.openings().add(shard.shard(), () -> openUnlessDamaged(file));
             } else if (!served.contains(shard.groupId())) {
                 openUnlessDamaged(file);
             } else if (file.founds() && engine instanceof PortEngine port && port.isUnconfigured(shard.groupId())) {
@@ -225,7 +224,7 @@ final class ShardLives {
                 send(shard, Event.OPENED);
             }
         }
-        ParallelSteps.run(threads.tasks(config.self().node() + "-open", Stop.FINISH), OPENING_THREADS, openings);
+        served.openings().openAll(threads.tasks(config.self().node() + "-open", Stop.FINISH), OPENING_THREADS);
     }
 
     private void openUnlessDamaged(ShardFile file) throws IOException {
