@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.compat.UpdaterSignal;
 import io.quorate.statemachine.raft.election.Campaign;
 import io.quorate.statemachine.raft.election.Candidacy;
@@ -462,7 +463,10 @@ final class RatisGroup implements ConsensusGroup {
 
     /** Called about once a second. */
     void adaptDivision() {
-        view.open().ifPresent(UpdaterSignal::replace);
+        view.open().ifPresent(division -> {
+            UpdaterSignal.replace(division);
+            candidacy.check(() -> RatisThreads.isElecting(division.getThreadGroup()));
+        });
     }
 
     /** The node at an address has ended, resigned or fallen silent. */

@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.compat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** What Ratis 3.3.0 does on a thread shows only in the thread's name. */
 public final class RatisThreads {
@@ -28,15 +29,20 @@ public final class RatisThreads {
     /** True if another election of the same division goes on: Ratis runs each on a thread of its own, in the division's group. */
     public static boolean isOvertaken(Thread election) {
         ThreadGroup division = election.getThreadGroup();
-        if (division == null) {
-            return false;
-        }
+        return division != null && elections(division).anyMatch(thread -> thread != election);
+    }
+
+    /** Returns true if an election runs in a division's group of threads. */
+    public static boolean isElecting(ThreadGroup division) {
+        return elections(division).findAny().isPresent();
+    }
+
+    private static Stream<Thread> elections(ThreadGroup division) {
         Thread[] threads = new Thread[2 * division.activeCount() + 16];
         int count = division.enumerate(threads, false);
         return Arrays.stream(threads, 0, count)
-                .anyMatch(thread -> thread != election
-                        && thread.isAlive()
-                        && ELECTION.matcher(thread.getName()).find());
+                .filter(thread ->
+                        thread.isAlive() && ELECTION.matcher(thread.getName()).find());
     }
 
     /** Returns true on the thread that waits for a follower's election timeout. Ratis interrupts it when that role ends. */

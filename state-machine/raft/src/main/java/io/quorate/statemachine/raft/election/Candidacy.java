@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.election;
 import io.quorate.topology.ShardId;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +31,8 @@ public final class Candidacy {
 
     private static final Logger log = LoggerFactory.getLogger(Candidacy.class);
 
+    private static final int CHECKS_UNTIL_STUCK = 3;
+
     private final ShardId shard;
     private final Elections elections;
     private final Supplier<CompletableFuture<?>> handOn;
@@ -37,6 +40,9 @@ public final class Candidacy {
     private final Executor anElectionLater;
     private final Runnable reopen;
     private CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+
+    private boolean abdicated;
+    private int checksWithoutElection;
 
     /**
      * @param handOn completes once the voters have the log of this replica, if it leads, or have had their time
@@ -64,6 +70,7 @@ public final class Candidacy {
      * log on: all who have the last entries may park, too, and would vote for nobody who lacks them.
      */
     public synchronized void abdicate() {
+        abdicated = true;
         last = last.thenComposeAsync(before -> elections.pause(), worker)
                 .exceptionally(failure -> {
                     log.warn("[{}] cannot be kept from campaigning", shard, failure);
@@ -81,6 +88,7 @@ public final class Candidacy {
 
     /** Undoes {@link #abdicate}. */
     public synchronized void campaignAgain() {
+        abdicated = false;
         last = last.thenComposeAsync(before -> elections.resume(), worker).handle((done, failure) -> {
             if (failure != null) {
                 log.warn("[{}] cannot campaign again until a restart", shard, failure);
@@ -89,6 +97,21 @@ public final class Candidacy {
             }
             return null;
         });
+    }
+
+    /**
+     * Reopens a candidate whose election has ended with an exception, as when its vote cannot be stored on a full disk. Ratis begins no
+     * further one ({@code LeaderElection.runImpl}, 3.3.0). Call this about once a second.
+     */
+    public synchronized void check(BooleanSupplier electionRuns) {
+        boolean stuck = !abdicated && elections.isCandidate() && !electionRuns.getAsBoolean();
+        checksWithoutElection = stuck ? checksWithoutElection + 1 : 0;
+        if (checksWithoutElection == CHECKS_UNTIL_STUCK) {
+            log.warn(
+                    "[{}] the replica is stuck as a candidate after a failed election; reopening the Raft group",
+                    shard);
+            reopen.run();
+        }
     }
 
     private void reopenIfStillCandidate() {

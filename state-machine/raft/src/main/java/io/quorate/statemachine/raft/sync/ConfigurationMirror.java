@@ -30,6 +30,16 @@ public final class ConfigurationMirror {
 
     private ConfigurationMirror() {}
 
+    /** Writes and deletes a small file. Ratis only logs why it could not write its own, so this finds out whether the disk is merely full. */
+    static void checkWritable(Path current) throws IOException {
+        Path probe = current.resolveSibling(FILE_NAME + ".probe");
+        try {
+            Files.write(probe, new byte[16 << 10]);
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+    }
+
     /** Durable when it returns, and with it every earlier rename in the directory, such as that of {@code raft-meta.conf}. */
     static void write(Path current, ByteBuffer content, DirectorySync directorySync) throws IOException {
         Encoder out = new Encoder().i32(MAGIC).u16(VERSION).u16(0);

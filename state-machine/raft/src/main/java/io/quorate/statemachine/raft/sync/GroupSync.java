@@ -282,6 +282,7 @@ public final class GroupSync {
             byte[] bytes = Files.readAllBytes(file);
             LogEntryProto entry = LogEntryProto.parseFrom(bytes);
             if (!entry.hasConfigurationEntry() || entry.getIndex() < index) {
+                ConfigurationMirror.checkWritable(current);
                 throw new IOException(file + " holds index " + entry.getIndex()
                         + (entry.hasConfigurationEntry() ? "" : " and no configuration"));
             }

@@ -6,6 +6,7 @@ import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class CandidacyTest {
@@ -99,5 +100,18 @@ class CandidacyTest {
         candidate = false;
         anElectionLater();
         assertThat(reopened).isZero();
+    }
+
+    @Test
+    void aCandidateWithoutAnElectionIsReopenedOnceUnlessItMustNotCampaign() {
+        candidate = true;
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> second % 2 == 0));
+        candidacy.abdicate();
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false));
+        assertThat(reopened).isZero();
+
+        candidacy.campaignAgain();
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false));
+        assertThat(reopened).isEqualTo(1);
     }
 }
