@@ -42,6 +42,9 @@ final class Preload {
 
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
 
+    /** An upper estimate of what a store holds in memory while it is loaded. */
+    static final long MAX_UNWRITTEN_BYTES = 128 << 20;
+
     private final SharedUse use = new SharedUse();
     private final AtomicBoolean storeOpen = new AtomicBoolean(true);
     private final ShardDescriptor descriptor;
@@ -49,6 +52,9 @@ final class Preload {
     private final ReplicaStateMachine replica;
     /** Stands in for that of a Raft log, and stays above that of a seal. */
     private long index = FirstState.INDEX;
+
+    private long receivedBytes;
+
     /** Why it takes nothing any more. */
     private volatile Optional<String> ended = Optional.empty();
 
@@ -84,6 +90,7 @@ final class Preload {
         }
         if (ended.isEmpty() && use.enter()) {
             try {
+                receivedBytes += record.length();
                 return answer(apply(record));
             } catch (RuntimeException | Error e) { // as a replica, which parks
                 log.error("[{}] cannot be preloaded", descriptor.shard(), e);
@@ -93,6 +100,24 @@ final class Preload {
             }
         }
         return ShipAnswer.refused(RejectReason.INVALID, ended.get());
+    }
+
+    /** Estimates how much the store has still to write to the disk. */
+    synchronized long unwrittenBytes() {
+        if (ended.isPresent() || !use.enter()) {
+            return 0;
+        }
+        try {
+            return Math.min(MAX_UNWRITTEN_BYTES, Math.max(0, receivedBytes - store.diskBytes()));
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** Closes it as {@link #close} does, and gives this reason to later senders. */
+    boolean giveUp(String reason) {
+        ended = ended.or(() -> Optional.of(reason));
+        return close();
     }
 
     private AppendOutcome apply(LogRecord record) {

@@ -6,6 +6,7 @@ import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.ShipAnswer;
@@ -15,12 +16,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The shards of a node that are being {@link Preload preloaded}. Thread-safe; {@link ShardLives} says when one begins and ends, one change at a
  * time.
  */
 public final class PreloadTable {
+    private static final Logger log = LoggerFactory.getLogger(PreloadTable.class);
+
     private final HostSettings config;
     private final HostDirectory directory;
     private final DiskGuard disk;
@@ -34,7 +39,7 @@ public final class PreloadTable {
     }
 
     /** A running preload continues. After a failure or a restart, or at another apply version, it begins again. */
-    void begin(ShardDescriptor descriptor) throws IOException {
+    synchronized void begin(ShardDescriptor descriptor) throws IOException {
         UUID group = descriptor.groupId();
         Preload before = open.get(group);
         if (before != null && !before.hasEnded() && before.descriptor().applyVersion() == descriptor.applyVersion()) {
@@ -72,9 +77,33 @@ public final class PreloadTable {
     }
 
     private ShipAnswer take(Preload preload, ShipRequest request) {
-        return disk.isFull()
-                ? ShipAnswer.refused(RejectReason.DISK_FULL, disk.message())
-                : preload.take(request.record());
+        if (disk.isFull()) {
+            return ShipAnswer.refused(RejectReason.DISK_FULL, disk.message());
+        }
+        long room = disk.receivableBytes() - request.record().length();
+        if (room < Preload.MAX_UNWRITTEN_BYTES && room < preload.unwrittenBytes()) {
+            discard(
+                    preload,
+                    "shard " + preload.descriptor().shard() + " does not fit on the disk of "
+                            + config.self().node() + "; free some space, or restore it to other nodes");
+        }
+        return preload.take(request.record());
+    }
+
+    /** Frees the space of a preload that cannot be finished, which the node's other shards need. */
+    private synchronized void discard(Preload preload, String reason) {
+        UUID group = preload.descriptor().groupId();
+        try {
+            if (open.get(group) == preload && preload.giveUp(reason)) {
+                DurableFiles.deleteTree(directory.live(group));
+            }
+        } catch (IOException e) {
+            log.warn(
+                    "[{}/{}] cannot delete an unfinished restore",
+                    config.self(),
+                    preload.descriptor().shard(),
+                    e);
+        }
     }
 
     /** Returns the versions of what a shard was sent here; empty if it is not being preloaded. */
@@ -95,6 +124,7 @@ public final class PreloadTable {
         try {
             return preload.seal(directory.firstState(descriptor.groupId()));
         } catch (StateStoreException e) {
+            discard(preload, e.getMessage());
             end(descriptor.groupId());
             throw new IOException(e.getMessage(), e);
         }
