@@ -17,6 +17,7 @@ public final class EarlyStart {
     private final DaemonConfig config;
     private final StartCheck findings;
     private Optional<NodeDaemon> daemon = Optional.empty();
+    private Optional<StopSignal> signal = Optional.empty();
     private Optional<Exception> failure = Optional.empty();
 
     private EarlyStart(DaemonConfig config) {
@@ -51,6 +52,7 @@ public final class EarlyStart {
         try {
             LogSetup.forNode(config.node(), config.log());
             daemon = Optional.of(NodeDaemon.start(config, ApplicationCatalog.builtIn()));
+            signal = Optional.of(StopSignal.install());
         } catch (IOException | RuntimeException e) {
             failure = Optional.of(e);
         }
@@ -64,6 +66,11 @@ public final class EarlyStart {
 
     DaemonConfig config() {
         return config;
+    }
+
+    /** Present if the node runs. */
+    Optional<StopSignal> signal() {
+        return signal;
     }
 
     StartCheck findings() {

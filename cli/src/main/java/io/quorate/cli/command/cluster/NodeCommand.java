@@ -89,11 +89,11 @@ public final class NodeCommand implements Callable<Integer> {
         if (endWithParent) {
             ParentWatch.haltWhenParentGone();
         }
-        CountDownLatch stop = new CountDownLatch(1);
-        CountDownLatch stopped = new CountDownLatch(1);
+        Optional<StopSignal> signal = early.flatMap(EarlyStart::signal);
         try (NodeDaemon daemon =
                 early.isPresent() ? early.get().daemon() : NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
-            Runtime.getRuntime().addShutdownHook(new Thread(() -> awaitStop(stop, stopped), "stop"));
+            signal = signal.or(() -> Optional.of(StopSignal.install()));
+            CountDownLatch stop = signal.get().requested();
             findings.problems().forEach(problem -> note(config, "warning: " + problem.message()));
             findings.warnings().forEach(warning -> note(config, "warning: " + warning));
             ObjectNode started = describe(config)
@@ -110,7 +110,7 @@ public final class NodeCommand implements Callable<Integer> {
             throw new CommandFailure(
                     ExitCode.REFUSED, file + ":" + YamlFile.lineOf(file, e.setting()) + ": " + e.getMessage(), e);
         } finally {
-            stopped.countDown();
+            signal.ifPresent(installed -> installed.done().countDown());
         }
         return ExitCode.OK.status();
     }
@@ -193,14 +193,5 @@ public final class NodeCommand implements Callable<Integer> {
                 .put("http", config.http().map(Object::toString).orElse(""))
                 .put("dataDirectory", config.dataDirectory().toString())
                 .put("tls", config.tls().isPresent());
-    }
-
-    private static void awaitStop(CountDownLatch stop, CountDownLatch stopped) {
-        stop.countDown();
-        try {
-            stopped.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

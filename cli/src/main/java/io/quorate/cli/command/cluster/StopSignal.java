@@ -1,0 +1,21 @@
+package io.quorate.cli.command.cluster;
+
+import java.util.concurrent.CountDownLatch;
+
+/** Makes SIGTERM and Ctrl-C wait until the node has stopped in order. */
+record StopSignal(CountDownLatch requested, CountDownLatch done) {
+    static StopSignal install() {
+        StopSignal signal = new StopSignal(new CountDownLatch(1), new CountDownLatch(1));
+        Runtime.getRuntime().addShutdownHook(new Thread(signal::requestAndWait, "stop"));
+        return signal;
+    }
+
+    private void requestAndWait() {
+        requested.countDown();
+        try {
+            done.await();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
