@@ -123,7 +123,9 @@ public final class ShardRebuild {
             Survivors census, ShardId name, Map<PeerId, ReadableLog> logs, Optional<Source> source) {
         ShardRemains remains = census.remainsOf(name);
         if (remains.hasMajority() || logs.values().stream().noneMatch(ReadableLog::damaged)) {
-            throw refused("shard " + name + " has not lost its majority to damage; run 'quorate repair'");
+            throw refused(
+                    "shard " + name
+                            + " has not lost its majority to damage; run 'quorate repair'. If its only replica is damaged and still runs, restart that node, and repeat this command");
         }
         PeerId first = source.map(Source::peer)
                 .orElseThrow(() -> refused("no replica of shard " + name

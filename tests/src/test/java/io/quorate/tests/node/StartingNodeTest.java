@@ -3,6 +3,7 @@ package io.quorate.tests.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.statemachine.app.Application;
@@ -15,12 +16,16 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -76,6 +81,29 @@ class StartingNodeTest {
                 }
                 assertThat(write.join()).isInstanceOf(AppendOutcome.Committed.class);
             }
+        }
+    }
+
+    @Test
+    void aShardWhoseOnlyReplicaIsDamagedIsNotUnknownEither() throws IOException {
+        try (LocalCluster nodes = LocalCluster.daemons(directory).init(1)) {
+            nodes.run("shards create orders --replicas 1");
+            nodes.run("kv put orders apple red");
+            nodes.run("snapshot take orders");
+            nodes.stop(1);
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path table :
+                        files.filter(file -> file.toString().endsWith(".sst")).toList()) {
+                    if (new String(Files.readAllBytes(table), StandardCharsets.ISO_8859_1).contains("apple")) {
+                        Files.writeString(table, "apple");
+                    }
+                }
+            }
+            nodes.start(1);
+
+            assertThat(nodes.expect(ExitCode.UNAVAILABLE, "kv get orders apple --timeout 5s")
+                            .err())
+                    .contains("which is damaged");
         }
     }
 }

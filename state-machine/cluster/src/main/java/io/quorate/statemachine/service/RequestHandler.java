@@ -171,15 +171,15 @@ final class RequestHandler {
             refuse(locate.id(), 0, RejectReason.WRONG_IDENTITY, wrongCluster.get());
             return;
         }
-        if (served.locator().wantOpened(locate.shard())) {
+        Optional<String> unavailable = served.locator().whyUnavailable(locate.shard());
+        if (unavailable.isPresent()) {
             // A client would conclude that the shard does not exist if all its nodes answered that they do not serve
             // it.
             refuse(
                     locate.id(),
                     0,
                     RejectReason.UNAVAILABLE,
-                    "node " + served.identity().self().node() + " is starting, and has not opened shard "
-                            + locate.shard() + " yet");
+                    "node " + served.identity().self().node() + " " + unavailable.get());
             return;
         }
         ready(locate.id(), locate(locate));

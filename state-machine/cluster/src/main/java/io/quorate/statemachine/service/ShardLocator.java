@@ -27,9 +27,12 @@ public interface ShardLocator {
         return false;
     }
 
-    /** Returns true if this node stores the shard and is about to open it. A client that asks for it makes that sooner. */
-    default boolean wantOpened(ShardId shard) {
-        return false;
+    /**
+     * Returns why this node does not serve a shard that it has, if naming other nodes would not help the client. Asking for a shard that
+     * is about to be opened makes that sooner.
+     */
+    default Optional<String> whyUnavailable(ShardId shard) {
+        return Optional.empty();
     }
 
     /** Notes that a client has asked for a shard whose local replica knows no leader. */

@@ -45,7 +45,14 @@ record InformedLocator(ShardHost host) implements ShardLocator {
     }
 
     @Override
-    public boolean wantOpened(ShardId shard) {
-        return host.served().wantOpened(shard);
+    public Optional<String> whyUnavailable(ShardId shard) {
+        if (host.served().wantOpened(shard)) {
+            return Optional.of("is starting, and has not opened shard " + shard + " yet");
+        }
+        boolean onlyDamaged = host.damaged().isQuarantined(shard)
+                && host.authority().membersOf(shard).peers().size() <= 1;
+        return onlyDamaged
+                ? Optional.of("has the only replica of shard " + shard + ", which is damaged; see 'quorate status'")
+                : Optional.empty();
     }
 }

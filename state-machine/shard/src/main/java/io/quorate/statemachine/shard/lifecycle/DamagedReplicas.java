@@ -164,4 +164,11 @@ public final class DamagedReplicas {
                                 Optional.of(new VoteFloor(before.self(), before.epoch(), index, configuration)))
                         : CompletableFuture.failedFuture(deposed.get()));
     }
+
+    /** Returns true if this node keeps a replica of the shard closed because it is damaged. */
+    public boolean isQuarantined(ShardId shard) {
+        return lives.table().filesOf(shard).stream()
+                .anyMatch(file -> file.isStored()
+                        && lives.table().stateOf(file.descriptor()).has(ReplicaState.Mark.QUARANTINED));
+    }
 }
