@@ -11,7 +11,8 @@ import io.quorate.server.support.LogTemplate;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import java.time.temporal.ChronoUnit;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -28,6 +29,8 @@ import org.apache.ratis.protocol.RaftGroupId;
 /** Writes an event as one line of JSON. The line is ASCII, so no reader finds a line separator in it. */
 final class JsonLayout extends LayoutBase<ILoggingEvent> {
     private static final ObjectWriter JSON = new ObjectMapper().writer().with(JsonWriteFeature.ESCAPE_NON_ASCII);
+    private static final DateTimeFormatter TIME =
+            new DateTimeFormatterBuilder().appendInstant(3).toFormatter(Locale.ROOT);
     private static final int EVENT_WORDS = 6;
 
     private static final Pattern RATIS_GROUP = Pattern.compile("group-\\p{XDigit}{12}");
@@ -44,7 +47,7 @@ final class JsonLayout extends LayoutBase<ILoggingEvent> {
     public String doLayout(ILoggingEvent event) {
         Optional<LogTemplate> template = LogTemplate.of(event.getLoggerName(), event.getMessage());
         Map<String, String> fields = new LinkedHashMap<>();
-        fields.put("time", event.getInstant().truncatedTo(ChronoUnit.MILLIS).toString());
+        fields.put("time", TIME.format(event.getInstant()));
         fields.put("level", event.getLevel().toString().toLowerCase(Locale.ROOT));
         fields.put("node", node.value());
         template.flatMap(known -> shard(known, event.getArgumentArray()))

@@ -75,8 +75,24 @@ public final class NodeCommand implements Callable<Integer> {
         early = Optional.of(started);
     }
 
+    /** Empty until the log has been set up. */
+    private Optional<LogSettings.Format> format = Optional.empty();
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        try {
+            return runNode();
+        } catch (IOException | RuntimeException e) {
+            boolean json =
+                    !check && format.map(LogSettings.Format.JSON::equals).orElseGet(() -> JsonFailure.setUpFrom(file));
+            if (!json || LogSetup.nodeLog().isEmpty()) {
+                throw e;
+            }
+            return JsonFailure.report(e, spec.commandLine(), output.json());
+        }
+    }
+
+    private int runNode() throws IOException, InterruptedException {
         DaemonConfig config =
                 early.isPresent() ? early.get().config() : ConfigFile.read(Converters.readable(spec, "--config", file));
         StartCheck findings = early.map(EarlyStart::findings).orElseGet(() -> StartCheck.of(config));
@@ -86,6 +102,7 @@ public final class NodeCommand implements Callable<Integer> {
         if (early.isEmpty()) {
             LogSetup.forNode(config.node(), config.log());
         }
+        format = Optional.of(config.log().format());
         if (endWithParent) {
             ParentWatch.haltWhenParentGone();
         }
