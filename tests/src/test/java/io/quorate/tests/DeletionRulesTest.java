@@ -115,6 +115,7 @@ class DeletionRulesTest {
                         "FirstState",
                         "MergedLogs",
                         "MultiMasterRebuild",
+                        "PreloadTable",
                         "ReplicaCopy",
                         "ReplicaChecks",
                         "ReplicaRecovery",

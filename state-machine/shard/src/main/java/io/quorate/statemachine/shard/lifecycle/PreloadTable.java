@@ -159,7 +159,7 @@ public final class PreloadTable {
      *
      * @throws IOException if what is under way does not end within seconds; may be repeated
      */
-    void end(UUID group) throws IOException {
+    synchronized void end(UUID group) throws IOException {
         Preload preload = open.get(group);
         if (preload != null && !preload.close()) {
             throw new IOException("shard " + preload.descriptor().shard()
