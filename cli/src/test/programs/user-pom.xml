@@ -33,5 +33,46 @@
         <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-metrics-api</artifactId><version>${ratis}</version></dependency>
       </dependencies>
     </profile>
+    <profile>
+      <id>oldest</id>
+      <activation><property><name>oldest</name></property></activation>
+      <dependencyManagement>
+      <dependencies>
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId><version>2.15.0</version></dependency>
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-core</artifactId><version>2.15.0</version></dependency>
+        <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-annotations</artifactId><version>2.15.0</version></dependency>
+        <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.0.2</version></dependency>
+        <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>1.7.36</version></dependency>
+        <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-thirdparty-misc</artifactId><version>1.0.11</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>12.0.21</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-http</artifactId><version>12.0.21</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-io</artifactId><version>12.0.21</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId><version>12.0.21</version></dependency>
+      </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
+      <id>jetty</id>
+      <activation><property><name>jetty</name></property></activation>
+      <dependencyManagement>
+      <dependencies>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty}</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-http</artifactId><version>${jetty}</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-io</artifactId><version>${jetty}</version></dependency>
+        <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-util</artifactId><version>${jetty}</version></dependency>
+      </dependencies>
+      </dependencyManagement>
+    </profile>
+    <profile>
+      <id>platform</id>
+      <activation><property><name>platform</name></property></activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.quorate</groupId><artifactId>quorate-server</artifactId><version>${quorate}</version>
+          <exclusions><exclusion><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId></exclusion></exclusions>
+        </dependency>
+        <dependency><groupId>org.rocksdb</groupId><artifactId>rocksdbjni</artifactId><version>${platform}</version><classifier>linux64</classifier></dependency>
+      </dependencies>
+    </profile>
   </profiles>
 </project>

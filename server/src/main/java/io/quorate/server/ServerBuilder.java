@@ -5,7 +5,9 @@ import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.http.HostNames;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.server.net.ListenAddress;
+import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.NodeBuilder;
+import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.IOException;
 import java.time.Duration;
@@ -111,12 +113,16 @@ public final class ServerBuilder {
      * Starts the server. If that fails, nothing stays open.
      *
      * @throws IllegalArgumentException if the HTTP address is unsafe, or is the node's own
-     * @throws IOException if a port is taken, or as {@link NodeBuilder#start} does
+     * @throws IOException if a port is taken, a library is too old, or as {@link NodeBuilder#start} does
      */
     public QuorateServer start() throws IOException {
         http.ifPresent(this::checkHttp);
         probes.ifPresent(this::checkHttp);
-        return QuorateServer.start(this);
+        Library.checkForNode(node.tls().isPresent());
+        if (http.isPresent() || probes.isPresent()) {
+            Library.JETTY.check();
+        }
+        return ContextLoader.call(() -> QuorateServer.start(this));
     }
 
     private void checkHttp(ListenAddress address) {

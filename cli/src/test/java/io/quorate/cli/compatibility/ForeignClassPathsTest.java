@@ -1,9 +1,11 @@
 package io.quorate.cli.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.cli.process.FreePorts;
 import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
 import java.io.File;
@@ -13,6 +15,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,8 +25,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs programs on the class paths that Maven gives to users whose projects change Quorate's libraries or merge its jars. */
 @Tag("release")
 class ForeignClassPathsTest {
-    private static final Path RESOURCES = UserProgram.SOURCES.resolve("services/resources");
-    private static final List<String> ALL_SERVICES_WORK = List.of(
+    static final Path RESOURCES = UserProgram.SOURCES.resolve("services/resources");
+    static final List<String> ALL_SERVICES_WORK = List.of(
             "raft: [200]",
             "paxos: [200]",
             "gossip: [200]",
@@ -73,5 +77,46 @@ class ForeignClassPathsTest {
                     .contains("unsupported Apache Ratis", "found " + version, "Use version"));
             assertThat(server.node().identity().cluster()).isPresent();
         }
+    }
+
+    @Test
+    void everythingWorksOnTheOldestSupportedLibraries() throws Exception {
+        String classPath = project.classPath("oldest", "true");
+
+        assertThat(Library.values())
+                .allSatisfy(library -> assertThat(classPath).contains("-" + library.minimum() + ".jar"));
+        assertThat(services.run(RESOURCES + File.pathSeparator + classPath)).isEqualTo(ALL_SERVICES_WORK);
+    }
+
+    @Test
+    void anOlderJettyIsRefusedByName() throws Exception {
+        String classPath = project.classPath("jetty", "11.0.26");
+
+        assertThatThrownBy(() -> services.run(RESOURCES + File.pathSeparator + classPath))
+                .hasMessageContainingAll("IOException", "11.0.26", "needs " + Library.JETTY.minimum());
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, architectures = "amd64")
+    void everythingWorksWithTheRocksDbOfOnePlatform() throws Exception {
+        String version = UserProject.inParentPom("<rocksdb.version>");
+        String classPath = project.classPath("platform", version);
+
+        assertThat(classPath)
+                .contains("rocksdbjni-" + version + "-linux64.jar")
+                .doesNotContain("rocksdbjni-" + version + ".jar");
+        assertThat(services.run(RESOURCES + File.pathSeparator + classPath)).isEqualTo(ALL_SERVICES_WORK);
+    }
+
+    @Test
+    void everythingWorksOnAThreadWhoseContextClassLoaderSeesNoLibrary() throws Exception {
+        String classPath = String.join(
+                File.pathSeparator,
+                services.classes().toString(),
+                RESOURCES.toString(),
+                project.classPath("none", "true"));
+        UserProgram launcher = UserProgram.compile("nested", "", directory);
+
+        assertThat(launcher.run("", classPath)).isEqualTo(ALL_SERVICES_WORK);
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.server.http;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import io.quorate.statemachine.metrics.BucketTimer;
@@ -27,7 +28,7 @@ final class HttpMetrics {
         this.registry = registry;
         this.dataLatency = registry.timer("quorate_http_data_seconds", BucketTimer::new);
         registry.remove("quorate_http_open_requests"); // left by an attempt that found the port taken
-        registry.registerGauge("quorate_http_open_requests", open::sum);
+        registry.<Gauge<?>>register("quorate_http_open_requests", open::sum);
         // A rate misses the first events of a series that does not start at zero.
         List.of("BUSY", "RATE_LIMITED").forEach(this::refusals);
         requests(new Series("GET", "/metrics", 200));

@@ -1,5 +1,6 @@
 package io.quorate.server.metrics;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.backup.BackupScheduler;
 import io.quorate.failover.backup.KeptBackup;
@@ -19,17 +20,17 @@ public final class BackupMetrics {
     private BackupMetrics() {}
 
     public static void register(MetricRegistry registry, BackupScheduler scheduler) {
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "quorate_backup_age_seconds",
                 () -> scheduler.status().map(status -> status.age().toSeconds()).orElse(0L));
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "quorate_backup_overdue",
                 () -> scheduler.status().filter(ScheduleStatus::overdue).isPresent());
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "quorate_backup_failing", () -> ScheduleDetails.reports(scheduler, ClusterFinding.Code.BACKUP_FAILING));
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "quorate_backup_damaged", () -> ScheduleDetails.reports(scheduler, ClusterFinding.Code.BACKUP_DAMAGED));
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "quorate_backup_unscheduled",
                 () -> ScheduleDetails.reports(scheduler, ClusterFinding.Code.BACKUP_UNSCHEDULED));
         Map<String, Instant> times = new ConcurrentHashMap<>();
@@ -51,7 +52,7 @@ public final class BackupMetrics {
         }
         wanted.forEach((name, time) -> {
             if (times.put(name, time) == null) {
-                registry.registerGauge(
+                registry.<Gauge<?>>register(
                         name,
                         () -> Math.max(
                                 0,

@@ -47,7 +47,7 @@ public final class HealthMetrics {
                 MetricName.of("quorate_health_trusts_timers"),
                 () -> failover.report().trustsTimers() ? 1L : 0L);
         gauge(MetricName.of("quorate_health_offline_shards"), this::offlineShards);
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
                 "quorate_disk_fsync_seconds",
                 () -> failover.latestFsync().map(time -> time.toNanos() / 1e9).orElse(Double.NaN));
         failover.addListener(event -> {

@@ -1,5 +1,6 @@
 package io.quorate.server.metrics;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
@@ -12,11 +13,12 @@ public final class HeapMetrics {
 
     /** Registers the gauge. Of the heap's pools, only those for long-lived objects support a usage threshold. */
     public static void register(MetricRegistry registry) {
-        registry.registerGauge("quorate_heap_retained_ratio", () -> ManagementFactory.getMemoryPoolMXBeans().stream()
-                .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
-                .mapToDouble(HeapMetrics::retained)
-                .max()
-                .orElse(Double.NaN));
+        registry.<Gauge<?>>register(
+                "quorate_heap_retained_ratio", () -> ManagementFactory.getMemoryPoolMXBeans().stream()
+                        .filter(pool -> pool.getType() == MemoryType.HEAP && pool.isUsageThresholdSupported())
+                        .mapToDouble(HeapMetrics::retained)
+                        .max()
+                        .orElse(Double.NaN));
     }
 
     /** G1 also frees old objects without updating the figure of the last collection, so the present use is an upper bound. */

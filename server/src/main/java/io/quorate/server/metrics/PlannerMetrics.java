@@ -1,5 +1,6 @@
 package io.quorate.server.metrics;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverHold;
@@ -14,8 +15,9 @@ public final class PlannerMetrics {
     private PlannerMetrics() {}
 
     public static void register(MetricRegistry registry, Supplier<PlannerActivity> planner) {
-        registry.registerGauge("quorate_failover_active", () -> planner.get().active());
-        registry.registerGauge(
+        registry.<Gauge<?>>register(
+                "quorate_failover_active", () -> planner.get().active());
+        registry.<Gauge<?>>register(
                 "quorate_failover_running_actions", () -> planner.get().running());
         registerEach(registry, "holds", "cause", FailoverHold.Cause.values(), () -> planner.get()
                 .holds());
@@ -30,7 +32,7 @@ public final class PlannerMetrics {
         for (E value : values) {
             MetricName name = MetricName.of("quorate_failover_" + suffix)
                     .with(label, value.name().toLowerCase(Locale.ROOT));
-            registry.registerGauge(name.toString(), () -> counts.get().getOrDefault(value, 0L));
+            registry.<Gauge<?>>register(name.toString(), () -> counts.get().getOrDefault(value, 0L));
         }
     }
 }

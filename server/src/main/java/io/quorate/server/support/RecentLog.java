@@ -136,6 +136,8 @@ public final class RecentLog {
                         ? value.text()
                         : OMITTED)
                 .toArray();
-        return event.heading() + MessageFormatter.basicArrayFormat(event.format(), shown) + event.trace();
+        return event.heading()
+                + MessageFormatter.arrayFormat(event.format(), shown, null).getMessage()
+                + event.trace();
     }
 }

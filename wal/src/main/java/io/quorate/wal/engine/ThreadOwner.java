@@ -41,6 +41,9 @@ public final class ThreadOwner {
 
     private final Optional<ThreadOwner> parent;
 
+    /** The context class loader of its threads, whichever thread causes their creation. */
+    private final ClassLoader loader;
+
     /** The threads of this owner and its descendants that have been started and have not ended. */
     private final Set<Owned> running = ConcurrentHashMap.newKeySet();
 
@@ -56,6 +59,7 @@ public final class ThreadOwner {
 
     private ThreadOwner(Optional<ThreadOwner> parent) {
         this.parent = parent;
+        this.loader = parent.map(owner -> owner.loader).orElseGet(ContextLoader::usable);
     }
 
     /** Returns an owner that stops with this one at the latest. This one awaits its threads even if it has stopped earlier. */
@@ -252,6 +256,7 @@ public final class ThreadOwner {
             this.givenName = name;
             this.stop = stop;
             setDaemon(true);
+            setContextClassLoader(loader);
         }
 
         ThreadOwner owner() {

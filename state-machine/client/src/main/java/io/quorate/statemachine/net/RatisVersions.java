@@ -1,27 +1,17 @@
 package io.quorate.statemachine.net;
 
-import java.io.IOException;
-import java.io.InputStream;
-import java.net.URL;
-import java.net.URLConnection;
-import java.util.Collections;
+import io.quorate.statemachine.net.library.JarVersions;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Properties;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Finds the versions of the Ratis artifacts on the class path. It needs none of the server's, so that a client can use it. */
 public final class RatisVersions {
     /** The version that Quorate is built and tested with. */
     public static final String SUPPORTED = "3.3.0";
 
-    private static final Logger log = LoggerFactory.getLogger(RatisVersions.class);
-    private static final ClassLoader LOADER = RaftGroupId.class.getClassLoader();
     /** Ratis' root package, which shading may have relocated. */
     private static final String ROOT = RaftGroupId.class.getPackageName().replaceFirst("protocol$", "");
 
@@ -45,8 +35,8 @@ public final class RatisVersions {
     /** Returns the version of each artifact that has one, by its name. */
     public static Map<String, String> versions() {
         Map<String, String> versions = new TreeMap<>();
-        ARTIFACTS.forEach(
-                (artifact, type) -> version(artifact, type).ifPresent(version -> versions.put(artifact, version)));
+        ARTIFACTS.forEach((artifact, type) -> JarVersions.of("org.apache.ratis", artifact, ROOT + type)
+                .ifPresent(version -> versions.put(artifact, version)));
         return versions;
     }
 
@@ -70,44 +60,5 @@ public final class RatisVersions {
         return versions.entrySet().stream()
                 .map(artifact -> artifact.getKey() + " " + artifact.getValue())
                 .collect(Collectors.joining(", "));
-    }
-
-    /**
-     * Returns the version of an artifact, if the jar that supplies one of its classes has Maven's metadata for it. The manifest is
-     * not used, because in a repackaged jar it has the application's version; metadata in other jars describes another copy.
-     */
-    private static Optional<String> version(String artifact, String name) {
-        String file = (ROOT + name).replace('.', '/') + ".class";
-        String source = String.valueOf(LOADER.getResource(file));
-        if (!source.endsWith(file)) {
-            return Optional.empty();
-        }
-        String metadata = "META-INF/maven/org.apache.ratis/" + artifact + "/pom.properties";
-        String wanted = source.substring(0, source.length() - file.length()) + metadata;
-        try {
-            for (URL candidate : Collections.list(LOADER.getResources(metadata))) {
-                if (candidate.toString().equals(wanted)) {
-                    return versionIn(candidate);
-                }
-            }
-        } catch (IOException e) {
-            log.warn("cannot read {}, so the version is not checked", wanted, e);
-        }
-        return Optional.empty();
-    }
-
-    private static Optional<String> versionIn(URL metadata) throws IOException {
-        Properties properties = new Properties();
-        try (InputStream in = open(metadata)) {
-            properties.load(in);
-        }
-        return Optional.ofNullable(properties.getProperty("version"));
-    }
-
-    /** Bypasses the JDK's cache of jar files, which would keep the jar open after its class loader is closed. */
-    public static InputStream open(URL resource) throws IOException {
-        URLConnection connection = resource.openConnection();
-        connection.setUseCaches(false);
-        return connection.getInputStream();
     }
 }

@@ -23,6 +23,7 @@ import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.ops.ClaimedNode;
 import io.quorate.statemachine.node.ops.LevelCeiling;
 import io.quorate.statemachine.node.ops.LocalNode;
@@ -78,6 +79,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.VersionSupport;
@@ -261,6 +263,7 @@ public final class QuorateNode implements AutoCloseable {
 
     private QuorateNode(NodeConfig config, HostOpening opening, NodeExtras extras, Closeable own) throws IOException {
         RatisCompatibility.checkForNode();
+        Library.checkForNode(config.tls().isPresent());
         this.config = config;
         this.own = own;
         this.opening = opening;
@@ -319,7 +322,10 @@ public final class QuorateNode implements AutoCloseable {
         this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
         this.background = duties.timer(config.node() + "-reconciler", Stop.INTERRUPT);
         try {
-            open();
+            ContextLoader.call(() -> {
+                open();
+                return this;
+            });
         } catch (IOException | RuntimeException e) {
             try {
                 reportSalvage(); // A node that was declared lost ends here.

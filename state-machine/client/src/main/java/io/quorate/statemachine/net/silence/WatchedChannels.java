@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.silence;
 
+import io.quorate.statemachine.net.library.Library;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourcePool;
@@ -32,6 +33,9 @@ public final class WatchedChannels {
      */
     public static NettyChannelBuilder watch(
             NettyChannelBuilder channel, Optional<SslContext> tls, ConnectionUse use, Runnable onProgress) {
+        tls.flatMap(secured -> Library.RATIS_THIRDPARTY.refusal()).ifPresent(refusal -> {
+            throw new IllegalStateException(refusal);
+        });
         InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
                 channel,
                 () -> new Negotiator(

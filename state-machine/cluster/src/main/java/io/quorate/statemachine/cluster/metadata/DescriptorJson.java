@@ -46,8 +46,9 @@ public final class DescriptorJson {
         if (!consensus.equals(Consensus.RAFT)) {
             node.put("consensus", consensus.engine());
         }
-        consensus.options().forEach((name, value) -> node.withObjectProperty("consensusOptions")
-                .put(name, value));
+        if (!consensus.options().isEmpty()) {
+            consensus.options().forEach(node.putObject("consensusOptions")::put);
+        }
         return node;
     }
 

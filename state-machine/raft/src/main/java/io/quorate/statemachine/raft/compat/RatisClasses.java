@@ -1,6 +1,6 @@
 package io.quorate.statemachine.raft.compat;
 
-import io.quorate.statemachine.net.RatisVersions;
+import io.quorate.statemachine.net.library.JarVersions;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
@@ -57,7 +57,7 @@ final class RatisClasses {
         if (file == null) {
             return Optional.empty();
         }
-        try (InputStream in = RatisVersions.open(file)) {
+        try (InputStream in = JarVersions.open(file)) {
             return Optional.of(new String(in.readAllBytes(), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             log.warn("cannot read {}, so its texts are not checked", file, e);

@@ -102,7 +102,7 @@ public final class ShardMetrics {
         numbers.put("failures.total", ShipProgress::failures);
         numbers.put("problems", now -> now.problem().isPresent() ? 1 : 0);
         String family = receiver.name().toLowerCase(Locale.ROOT) + ".";
-        numbers.forEach((name, number) -> registry.registerGauge(
+        numbers.forEach((name, number) -> registry.<Gauge<?>>register(
                 metric(family + name).with(SLOT, slot).toString(), () -> number.apply(progress.get())));
     }
 

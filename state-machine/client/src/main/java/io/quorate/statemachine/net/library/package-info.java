@@ -1,0 +1,2 @@
+/** Checks the versions of the libraries on the class path. API: internal. */
+package io.quorate.statemachine.net.library;
