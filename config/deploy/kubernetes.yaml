@@ -1,4 +1,18 @@
-# Three nodes with mutual TLS and roles, which form their cluster by themselves. docs/install.md shows how to create the secret quorate-tls.
+# The chart with its default values, as 'helm template quorate config/deploy/chart' prints it. docs/install.md shows how to create its secret.
+---
+# Source: quorate/templates/budget.yaml
+apiVersion: policy/v1
+kind: PodDisruptionBudget
+metadata:
+  name: quorate
+spec:
+  # An unready pod may still vote, so the budget keeps its default policy for those.
+  maxUnavailable: 1
+  selector:
+    matchLabels: {app.kubernetes.io/name: quorate}
+
+---
+# Source: quorate/templates/configuration.yaml
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -24,16 +38,20 @@ data:
         - quorate-0.quorate.@NAMESPACE@.svc.cluster.local:7001
         - quorate-1.quorate.@NAMESPACE@.svc.cluster.local:7001
         - quorate-2.quorate.@NAMESPACE@.svc.cluster.local:7001
-    # List each further pod here. If the first three lose their volumes, they then form no second cluster beside it.
+    # List each further pod here. If the first ones lose their volumes, they then form no second cluster beside it.
     seeds:
       # - quorate-3.quorate.@NAMESPACE@.svc.cluster.local:7001
   access.yaml: |
     certificates:
-      node: [quorate-node]
-      operator: [operator]
+      node:
+      - quorate-node
+      operator:
+      - operator
     # 'quorate certs token' prints the lines of this list.
     tokens:
+
 ---
+# Source: quorate/templates/services.yaml
 apiVersion: v1
 kind: Service
 metadata:
@@ -47,6 +65,7 @@ spec:
     - {name: grpc, port: 7001}
     - {name: https, port: 7101}
 ---
+# Source: quorate/templates/services.yaml
 # HTTP clients use this name, which leads only to ready pods. gRPC clients connect to the pods' own names.
 apiVersion: v1
 kind: Service
@@ -56,16 +75,9 @@ spec:
   selector: {app.kubernetes.io/name: quorate}
   ports:
     - {name: https, port: 7101}
+
 ---
-apiVersion: policy/v1
-kind: PodDisruptionBudget
-metadata:
-  name: quorate
-spec:
-  maxUnavailable: 1
-  selector:
-    matchLabels: {app.kubernetes.io/name: quorate}
----
+# Source: quorate/templates/nodes.yaml
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -103,7 +115,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: quorate}
       containers:
         - name: quorate
-          image: quorate:0.1.0-SNAPSHOT
+          image: "quorate:0.5.0"
           command:
             - sh
             - -ec
@@ -126,7 +138,7 @@ spec:
             - name: QUORATE_JAVA_OPTS
               value: -Xmx1g -XX:MaxDirectMemorySize=1g -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2
             # These are for commands that are run with kubectl exec.
-            - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.cluster.local}
+            - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.cluster.local }
             - {name: QUORATE_SERVER, value: "quorate-0.$(DOMAIN):7001,quorate-1.$(DOMAIN):7001,quorate-2.$(DOMAIN):7001"}
             - {name: QUORATE_TLS_CA, value: /etc/quorate/tls/ca.crt}
             - {name: QUORATE_TLS_CERT, value: /etc/quorate/tls/tls.crt}
@@ -148,10 +160,13 @@ spec:
             tcpSocket: {port: probes}
             periodSeconds: 10
             failureThreshold: 6
-          # The worst case is 3.4 GiB: the heap, the direct buffers, 1.7 times the node's 'memory', and half a GiB for the JVM itself.
+          # The worst case is the heap, the direct buffers, 1.7 times the node's 'memory', and half a GiB for the JVM itself.
           resources:
-            requests: {cpu: "1", memory: 4Gi}
-            limits: {memory: 4Gi}
+            limits:
+              memory: 4Gi
+            requests:
+              cpu: "1"
+              memory: 4Gi
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -163,7 +178,7 @@ spec:
             - {name: tmp, mountPath: /tmp}
       volumes:
         - {name: template, configMap: {name: quorate}}
-        - {name: tls, secret: {secretName: quorate-tls, defaultMode: 0440}}
+        - {name: tls, secret: {secretName: "quorate-tls", defaultMode: 0440}}
         - {name: tmp, emptyDir: {}}
   volumeClaimTemplates:
     - metadata:
@@ -171,4 +186,4 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         resources:
-          requests: {storage: 20Gi}
+          requests: {storage: "20Gi"}
