@@ -1,21 +1,29 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<project xmlns="http://maven.apache.org/POM/4.0.0"
+<project xmlns="http://maven.apache.org/POM/4.0.0" child.project.url.inherit.append.path="false"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.quorate</groupId>
   <artifactId>quorate</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
   <name>Quorate</name>
   <description>Raft-centric replication of a write-ahead log, on Apache Ratis</description>
+  <url>${quorate.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
       <url>https://www.apache.org/licenses/LICENSE-2.0</url>
     </license>
   </licenses>
+  <developers>
+    <developer><name>The Quorate project</name><url>${quorate.url}</url></developer>
+  </developers>
+  <scm child.scm.url.inherit.append.path="false" child.scm.connection.inherit.append.path="false">
+    <connection>scm:git:${quorate.url}.git</connection>
+    <url>${quorate.url}</url>
+  </scm>
 
   <!-- In the direction of dependency: a module may use those above it, never those below. -->
   <modules>
@@ -42,8 +50,11 @@
   </modules>
 
   <properties>
-    <!-- What the build reports as its release; it ends in -dev between releases. The Maven version does not change. -->
-    <quorate.release>0.5-dev</quorate.release>
+    <!-- The version, in its one place. The build reports it even if -Drevision gives the artifacts another one. -->
+    <quorate.release>0.5.0</quorate.release>
+    <revision>${quorate.release}</revision>
+    <!-- The project's home, which Maven Central requires. Whoever publishes a release passes the real one. -->
+    <quorate.url>https://quorate.example</quorate.url>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -56,6 +67,7 @@
     <jakarta-annotation.version>2.1.1</jakarta-annotation.version>
     <picocli.version>4.7.7</picocli.version>
     <metrics.version>4.2.40</metrics.version>
+    <micrometer.version>1.15.4</micrometer.version>
     <simpleclient.version>0.16.0</simpleclient.version>
     <!-- Jetty is not managed below, because the tests of archive-s3 need the older Jetty of S3Proxy. -->
     <jetty.version>12.1.15</jetty.version>
@@ -206,6 +218,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <doclint>all,-missing</doclint>
+              <overview>${maven.multiModuleProjectDirectory}/config/javadoc/overview.html</overview>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
               <use>false</use>
@@ -305,13 +318,33 @@
           </execution>
         </executions>
       </plugin>
+      <!-- Users get poms without a parent or a variable. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+        <version>1.7.3</version>
+        <configuration>
+          <flattenMode>ossrh</flattenMode>
+          <updatePomFile>true</updatePomFile>
+          <outputDirectory>${project.build.directory}</outputDirectory>
+        </configuration>
+        <executions>
+          <execution><id>flatten</id><phase>prepare-package</phase><goals><goal>flatten</goal></goals></execution>
+        </executions>
+      </plugin>
     </plugins>
     <pluginManagement>
       <plugins>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version>
+          <configuration>
+            <archive><manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries></archive>
+          </configuration>
+        </plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>

@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-archive-s3</artifactId>
   <name>Quorate archive-s3</name>
   <description>Archives in S3 and what speaks its protocol</description>
+
+  <properties>
+    <module.name>io.quorate.archive.s3</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>

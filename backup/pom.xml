@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-backup</artifactId>
   <name>Quorate backup</name>
   <description>Backups, their schedule, and restores</description>
+
+  <properties>
+    <module.name>io.quorate.backup</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-procedure</artifactId></dependency>

@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-bench</artifactId>
   <name>Quorate bench</name>
   <description>The benchmarks. As the last module of the command, it also builds the runnable jar and the distribution</description>
+
+  <properties>
+    <module.name>io.quorate.bench</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-cli</artifactId></dependency>
@@ -25,6 +29,30 @@
   </dependencies>
 
   <profiles>
+    <!-- Lists all that the distribution contains, in target/bom.json. -->
+    <profile>
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals><goal>makeBom</goal></goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <outputFormat>json</outputFormat>
+                  <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <!-- Makes cli/target/quorate-VERSION.tar.gz. -->
     <profile>
       <id>dist</id>

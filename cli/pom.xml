@@ -6,13 +6,14 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-cli</artifactId>
   <name>Quorate cli</name>
   <description>Node daemon, admin commands, demonstrations</description>
 
   <properties>
+    <module.name>io.quorate.cli</module.name>
     <!-- Commands mostly wait for nodes. -->
     <test.jvms>2</test.jvms>
   </properties>

@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-failover</artifactId>
   <name>Quorate failover</name>
   <description>Health monitoring, and a planner that moves leaders and replaces failed replicas</description>
+
+  <properties>
+    <module.name>io.quorate.failover</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-operations</artifactId></dependency>

@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-gossip</artifactId>
   <name>Quorate gossip</name>
   <description>SWIM membership, and multi-master shards that converge</description>
+
+  <properties>
+    <module.name>io.quorate.gossip</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>

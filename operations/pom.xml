@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-operations</artifactId>
   <name>Quorate operations</name>
   <description>Split, switchover, rejoin, drain, repair, recovery and salvage</description>
+
+  <properties>
+    <module.name>io.quorate.operations</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-backup</artifactId></dependency>

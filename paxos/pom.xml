@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-paxos</artifactId>
   <name>Quorate paxos</name>
   <description>Multi-Paxos as a consensus engine, with erasure-coded entries</description>
+
+  <properties>
+    <module.name>io.quorate.paxos</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>

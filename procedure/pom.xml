@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-procedure</artifactId>
   <name>Quorate procedure</name>
   <description>The runner of long operations, and their records in the metadata</description>
+
+  <properties>
+    <module.name>io.quorate.procedure</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>

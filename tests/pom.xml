@@ -6,13 +6,14 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-tests</artifactId>
   <name>Quorate tests</name>
   <description>Property-test kit, contract suites, history checker, in-process clusters, chaos on real processes</description>
 
   <properties>
+    <module.name>io.quorate.tests</module.name>
     <!-- Clusters mostly wait: for elections, deadlines, restarts. -->
     <test.jvms>3</test.jvms>
   </properties>

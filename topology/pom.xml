@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-topology</artifactId>
   <name>Quorate topology</name>
   <description>Ids, roles, shard descriptors, quorum rules, stripe layouts and erasure codes; pure</description>
+
+  <properties>
+    <module.name>io.quorate.topology</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>org.openjdk.jmh</groupId><artifactId>jmh-core</artifactId><scope>test</scope></dependency>

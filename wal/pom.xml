@@ -6,11 +6,15 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
   <artifactId>quorate-wal</artifactId>
   <name>Quorate wal</name>
   <description>The replicated-log SPI, entries and their codec, writer sessions and idempotent apply</description>
+
+  <properties>
+    <module.name>io.quorate.wal</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-topology</artifactId></dependency>

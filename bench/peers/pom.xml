@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-bench-peers</artifactId>
@@ -14,6 +14,7 @@
   <description>A SOFAJRaft server for quorate bench compare. No other module depends on it.</description>
 
   <properties>
+    <module.name>io.quorate.bench.peers</module.name>
     <jraft.version>1.4.1</jraft.version>
     <!-- The release that SOFAJRaft is built against; its log is in RocksDB, too. -->
     <rocksdb.version>8.8.1</rocksdb.version>

@@ -6,12 +6,16 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-cluster</artifactId>
   <name>Quorate cluster</name>
   <description>What a cluster's nodes say to each other: metadata, administration, status and log shipping</description>
+
+  <properties>
+    <module.name>io.quorate.statemachine.cluster</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-raft</artifactId></dependency>

@@ -6,12 +6,16 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-state-machine</artifactId>
   <name>Quorate state-machine</name>
   <description>The embeddable node, with its stripes and subscriptions; brings the client, store, shard, raft and cluster modules</description>
+
+  <properties>
+    <module.name>io.quorate.statemachine.node</module.name>
+  </properties>
 
   <dependencies>
     <!-- The libraries are named here too: Maven takes the nearest version, so their depth decides what a user's project gets. -->

@@ -6,7 +6,7 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-raft</artifactId>
@@ -28,5 +28,13 @@
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource><directory>../client/src/test/resources</directory></testResource>
     </testResources>
+    <plugins>
+      <!-- A package spans this jar and another, so it cannot be a module. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration><archive combine.self="override"/></configuration>
+      </plugin>
+    </plugins>
   </build>
 </project>

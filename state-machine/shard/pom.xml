@@ -6,12 +6,16 @@
   <parent>
     <groupId>io.quorate</groupId>
     <artifactId>quorate</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>quorate-shard</artifactId>
   <name>Quorate shard</name>
   <description>A shard's replica on any engine: its life cycle, reads, writes and comparison with others</description>
+
+  <properties>
+    <module.name>io.quorate.statemachine.shard</module.name>
+  </properties>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-client</artifactId></dependency>

@@ -1,5 +1,6 @@
 package io.quorate.server;
 
+import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.failover.Failover;
 import io.quorate.failover.backup.BackupScheduler;
@@ -54,6 +55,8 @@ import org.slf4j.LoggerFactory;
  *
  * <p>HTTP starts after the node, so that it does not delay the node's first vote, but at most a second after the start began. It stops
  * last. Health checks are therefore answered while the node recovers and while it drains. Thread-safe.
+ *
+ * <p>All its threads are daemons, so a program whose main method returns ends without closing it.
  */
 public final class QuorateServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateServer.class);
@@ -159,7 +162,7 @@ public final class QuorateServer implements AutoCloseable {
         DiskMetrics.register(metrics, settings.node.dataDirectory(), settings.node.diskReserveBytes());
         HeapMetrics.register(metrics);
         Path data = settings.node.dataDirectory();
-        metrics.registerGauge("quorate_replicas_differing", () -> ReplicaComparisons.differing(data));
+        metrics.<Gauge<?>>register("quorate_replicas_differing", () -> ReplicaComparisons.differing(data));
         settings.node.tls().ifPresent(files -> CertificateMetrics.register(metrics, files));
         new MembershipMetrics(metrics, () -> node.flatMap(QuorateNode::membership)).register();
     }
@@ -234,6 +237,14 @@ public final class QuorateServer implements AutoCloseable {
             all.computeIfAbsent(sample.name, metric -> new ArrayList<>()).add(new Sample(labels, sample.value));
         });
         return all;
+    }
+
+    MetricsPage metricsPage() {
+        return samples;
+    }
+
+    ThreadOwner threads() {
+        return threads;
     }
 
     /** Returns whether {@code /ready} would succeed now. It works without HTTP, too. */

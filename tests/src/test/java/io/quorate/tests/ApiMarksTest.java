@@ -10,12 +10,16 @@ import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.domain.JavaType;
 import com.tngtech.archunit.junit.ArchTest;
 import io.quorate.tests.ApiMarks.Mark;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -26,10 +30,19 @@ class ApiMarksTest {
     /** The marks are read on first use, because Maven discovers the tests in another working directory. */
     private static final class Sources {
         static final ApiMarks MARKS = ApiMarks.read(Path.of(".."));
+
+        static String overview() {
+            try {
+                return Files.readString(Path.of("../config/javadoc/overview.html"));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
     }
 
     /** What stable types show although it is not stable, by the beginning of the finding, and why they may. */
     private static final Map<String, String> REASONS = Map.ofEntries(
+            Map.entry("io.quorate.server.QuorateMetrics shows io.micrometer.", "it is a binder of Micrometer"),
             Map.entry(
                     "io.quorate.tests.junit.QuorateCluster shows org.junit.jupiter.api.extension.",
                     "it is an extension of JUnit"),
@@ -112,11 +125,30 @@ class ApiMarksTest {
     }
 
     @ArchTest
+    static void theOverviewRecommendsOnlyStableTypes(JavaClasses classes) {
+        String tasks = Sources.overview().substring(0, Sources.overview().indexOf("</table>"));
+        assertThat(Pattern.compile("io\\.quorate\\.[a-z.]+[A-Z]\\w+")
+                        .matcher(tasks)
+                        .results())
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(isStable(classes.get(name.group())))
+                        .as(name.group())
+                        .isTrue());
+    }
+
+    @ArchTest
     static void whatIsStableShowsNothingThatIsNot(JavaClasses classes) {
         Set<String> shown = new TreeSet<>();
         classes.stream().filter(type -> isVisible(type) && isStable(type)).forEach(type -> exposed(type)
                 .filter(other -> !mayBeShown(other))
                 .forEach(other -> shown.add(type.getName() + " shows " + other.getName())));
+        String overview = Sources.overview();
+        assertThat(shown)
+                .filteredOn(finding -> finding.contains(" shows io.quorate."))
+                .as("the overview lists the types that stable signatures reach")
+                .allSatisfy(finding -> assertThat(overview)
+                        .contains(
+                                finding.substring(finding.lastIndexOf(' ') + 1).replace('$', '.')));
         assertThat(REASONS.keySet())
                 .as("reasons for what is not shown any more")
                 .allMatch(beginning -> shown.stream().anyMatch(finding -> finding.startsWith(beginning)));

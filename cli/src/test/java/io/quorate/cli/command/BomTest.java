@@ -8,9 +8,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The BOM has no parent, so Maven does not keep it in step with the project. */
+/** Maven keeps neither the BOM nor the versions in the manual and the examples in step with the project. */
 class BomTest {
     @Test
     void itListsEveryModuleOutsideTheProfiles() throws IOException {
@@ -24,9 +25,25 @@ class BomTest {
     }
 
     @Test
-    void itHasTheVersionOfTheProject() throws IOException {
-        String version = "(?m)^  <version>(.*?)<";
-        assertThat(find("bom/pom.xml", version)).hasSize(1).isEqualTo(find("pom.xml", version));
+    void theManualTheExamplesAndTheDeploymentFilesNameTheVersionOfTheProject() throws IOException {
+        List<String> files = new ArrayList<>(List.of(
+                "README.md",
+                "docs/install.md",
+                "docs/embedding.md",
+                "docs/tutorial.md",
+                "config/deploy/Containerfile",
+                "config/deploy/kubernetes.yaml",
+                "config/deploy/chart/Chart.yaml"));
+        try (Stream<Path> examples = Files.list(Path.of("../examples"))) {
+            examples.forEach(example -> files.add("examples/" + example.getFileName() + "/pom.xml"));
+        }
+        String mention =
+                "(?:quorate[-:]|<quorate.version>|[vV]ersion: |<artifactId>quorate-[\\w-]+</artifactId>\\s*<version>)(\\d+\\.\\d+\\.\\d+(?:-[A-Za-z]+)?)";
+        for (String file : files) {
+            assertThat(find(file, mention))
+                    .as(file)
+                    .containsOnly(find("pom.xml", "<quorate.release>(.*?)<").get(0));
+        }
     }
 
     private static List<String> find(String file, String pattern) throws IOException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.manual.ManualPage;
 import io.quorate.cli.process.FreePorts;
+import io.quorate.statemachine.cluster.status.BuildInfo;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,7 +15,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
@@ -106,12 +106,11 @@ class ReadmeTest {
 
     private static void assertCoordinates(String coordinates, String module, String name) throws IOException {
         String pom = Files.readString(Path.of("..", module, "pom.xml"));
-        Matcher version = Pattern.compile("<version>(.*?)</version>").matcher(pom);
-        assertThat(version.find()).isTrue();
+
         String artifact = "<artifactId>quorate-" + name + "</artifactId>";
         assertThat(coordinates)
                 .contains("<groupId>io.quorate</groupId>", artifact)
-                .contains("<version>" + version.group(1) + "</version>");
+                .contains("<version>" + BuildInfo.CURRENT.release() + "</version>");
         assertThat(pom).contains(artifact);
     }
 }

@@ -38,16 +38,16 @@ final class UserProject {
 
     private final Path directory;
     private final Path repository;
-    private final String version = inParentPom("<version>");
+    private final String version = inParentPom("<quorate.release>");
 
     UserProject(Path directory) throws IOException {
         this.directory = directory;
         this.repository = directory.resolve("repository");
         Files.copy(UserProgram.SOURCES.resolve("user-pom.xml"), directory.resolve("pom.xml"));
-        Files.copy(ROOT.resolve("pom.xml"), artifact("quorate", "pom"));
+        copyPom(ROOT, "quorate");
         for (String module : MODULES) {
             String name = "quorate-" + Path.of(module.replace("/node", "")).getFileName();
-            Files.copy(ROOT.resolve(module).resolve("pom.xml"), artifact(name, "pom"));
+            copyPom(ROOT.resolve(module), name);
             String jar = artifact(name, "jar").toString();
             String classes = ROOT.resolve(module).resolve("target/classes").toString();
             assertThat(ToolProvider.findFirst("jar")
@@ -59,6 +59,12 @@ final class UserProject {
                 Path.of(System.getProperty("localRepository", System.getProperty("user.home") + "/.m2/repository"));
         linkMissing(shared, repository);
         linkMissing(shared.resolve("io"), repository.resolve("io"));
+    }
+
+    private void copyPom(Path module, String name) throws IOException {
+        Files.writeString(
+                artifact(name, "pom"),
+                Files.readString(module.resolve("pom.xml")).replace("${revision}", version));
     }
 
     /** Returns the text that follows the first occurrence of some tags in Quorate's parent pom. */
@@ -112,7 +118,7 @@ final class UserProject {
                 .resolve(name + "-" + version + "." + type);
     }
 
-    private static void linkMissing(Path source, Path target) throws IOException {
+    static void linkMissing(Path source, Path target) throws IOException {
         try (Stream<Path> groups = Files.list(source)) {
             for (Path group : groups.toList()) {
                 Path link = target.resolve(group.getFileName());

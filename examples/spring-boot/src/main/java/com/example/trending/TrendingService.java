@@ -1,11 +1,14 @@
 package com.example.trending;
 
+import io.quorate.server.QuorateMetrics;
 import io.quorate.server.QuorateServer;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.actuate.health.Health;
 import org.springframework.boot.actuate.health.HealthIndicator;
@@ -38,6 +41,12 @@ public class TrendingService {
     @Bean
     Decay decay(QuorateServer quorate) {
         return new Decay(quorate.node());
+    }
+
+    /** Spring binds this to its registries. */
+    @Bean
+    QuorateMetrics quorateMetrics(QuorateServer quorate, @Value("${quorate.metrics-period:10s}") Duration period) {
+        return new QuorateMetrics(quorate, period);
     }
 
     @Bean

@@ -32,6 +32,7 @@ class TrendingServiceTest {
             assertEquals(1, http.post().uri("/pages/home").retrieve().body(Long.class));
             awaitAnswer(http, "/pages/home", "0");
             awaitAnswer(http, "/actuator/metrics/quorate_apply_seconds_count?tag=shard:pages", "VALUE");
+            awaitAnswer(http, "/actuator/metrics/quorate_health_node_changes_total", "COUNT");
         }
     }
 

@@ -86,6 +86,13 @@ public final class MetricsPage {
                 .toList();
     }
 
+    /** Returns the metrics whose names begin with {@code quorate_}, with their types. */
+    public List<MetricFamilySamples> ownFamilies() {
+        return collect().stream()
+                .filter(family -> family.name.startsWith("quorate_"))
+                .toList();
+    }
+
     private List<MetricFamilySamples> collect() {
         List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
         all.add(ShardCollector.engines(health.shards()));

@@ -45,7 +45,7 @@ public final class ShardCreation {
         this.progress = progress;
     }
 
-    /** As {@link io.quorate.statemachine.node.TypedAdmin#createShard}. */
+    /** As {@code TypedAdmin.createShard}. */
     public ShardRecord create(ShardOps.Create arguments) {
         ShardId shard = arguments.shard();
         long deadline = calls.deadline();

@@ -37,12 +37,12 @@ public final class VersionRaise {
         this.progress = progress;
     }
 
-    /** As {@link io.quorate.statemachine.node.TypedAdmin#surveyVersions}. */
+    /** As {@code TypedAdmin.surveyVersions}. */
     public Versions survey(ShardId shard) {
         return calls.onLeader(LogOps.VERSIONS, new LogOps.Of(shard));
     }
 
-    /** As {@link io.quorate.statemachine.node.TypedAdmin#upgradeShard}. */
+    /** As {@code TypedAdmin.upgradeShard}. */
     public Upgrade run(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
         if (!shard.equals(MetadataShard.ID)) {
             Upgrade upgrade = ask(shard, Optional.empty(), applyVersion, dryRun);
