@@ -66,7 +66,7 @@ class StagedReleaseTest {
 
         for (String name : names) {
             assertThat(Files.readString(artifact(name, ".pom")).replace("${project.version}", VERSION))
-                    .contains("<name>", "<description>", "<url>", "<license>", "<developer>", "<scm>")
+                    .contains("<name>", "<description>", "<url>", "<license>", "<developer>", "<scm")
                     .doesNotContain("${", "<parent>", "SNAPSHOT");
             for (String suffix : name.equals("quorate-bom")
                     ? List.of(".pom")
