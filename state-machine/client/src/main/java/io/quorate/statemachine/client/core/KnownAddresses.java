@@ -13,6 +13,8 @@ import java.util.Set;
 public final class KnownAddresses {
     private static final int MAX_ADDRESSES = 64;
 
+    private final SearchPace pace = new SearchPace();
+
     /** The most recently named address is the last. */
     private final Set<String> addresses = new LinkedHashSet<>();
 
@@ -30,5 +32,10 @@ public final class KnownAddresses {
         List<String> copy = new ArrayList<>(addresses);
         Collections.reverse(copy);
         return copy;
+    }
+
+    /** Returns the pace that the searches with these addresses share. */
+    SearchPace pace() {
+        return pace;
     }
 }

@@ -183,7 +183,7 @@ final class LeaderSearch {
         if (!asking || askAtNanos - now > 0) {
             return List.of();
         }
-        askAtNanos = now + waitNanos(rounds);
+        askAtNanos = now + Math.max(waitNanos(rounds), cluster.pace().reserve(now));
         rounds++;
         if (isDeserted(now)) {
             cluster.newestFirst().forEach(this::learn);

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.net.silence;
 
-import io.quorate.statemachine.net.library.Library;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.internal.GrpcUtil;
 import org.apache.ratis.thirdparty.io.grpc.internal.SharedResourcePool;
@@ -33,9 +32,6 @@ public final class WatchedChannels {
      */
     public static NettyChannelBuilder watch(
             NettyChannelBuilder channel, Optional<SslContext> tls, ConnectionUse use, Runnable onProgress) {
-        tls.flatMap(secured -> Library.RATIS_THIRDPARTY.refusal()).ifPresent(refusal -> {
-            throw new IllegalStateException(refusal);
-        });
         InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
                 channel,
                 () -> new Negotiator(
