@@ -1,6 +1,11 @@
 {{- if and (gt (int .Values.replicas) 0) (lt (int .Values.replicas) (int .Values.initialReplicas)) (not .Release.IsUpgrade) }}
 {{- fail "replicas is less than initialReplicas, so the cluster would never form; lower both" }}
 {{- end }}
+{{- range list "node" "advertise" "listen" "http" "probes" "dataDirectory" "memory" "diskReserve" "tls" "accessFile" "bootstrap" "seeds" "backupPlaces" "s3" "archiveKey" }}
+{{- if hasKey $.Values.settings . }}
+{{- fail (printf "settings.%s is not allowed, because the chart writes that key; see its values" .) }}
+{{- end }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -74,6 +74,8 @@ class KubernetesTest {
                 .hasMessageContaining("sizes");
         assertThatThrownBy(() -> tools.run("helm", "template", CHART, "--set", "replicas=1"))
                 .hasMessageContaining("initialReplicas");
+        assertThatThrownBy(() -> tools.run("helm", "template", CHART, "--set", "settings.memory=1GiB"))
+                .hasMessageContaining("settings.memory");
     }
 
     @Test

@@ -25,9 +25,10 @@ final class JsonFailure {
     private static final int MAX_FILE_BYTES = 4 << 20;
 
     // These also match in a file that is no valid YAML.
-    private static final Pattern JSON_FORMAT = Pattern.compile("(?im)^[^#\\n]*\\bformat['\"]?\\s*:\\s*['\"]?json\\b");
+    private static final Pattern JSON_FORMAT =
+            Pattern.compile("(?im)^(?!\\s*//)[^#\\n]*\\bformat['\"]?\\s*:\\s*['\"]?json\\b");
     private static final Pattern NODE =
-            Pattern.compile("(?m)^\\W*node['\"]?:\\s*['\"]?([a-z0-9][a-z0-9-]{0,30})['\"]?\\s*$");
+            Pattern.compile("(?m)^\\W*node['\"]?:\\s*['\"]?([a-z0-9][a-z0-9-]{0,30})['\"]?\\s*(?:#.*)?$");
 
     private JsonFailure() {}
 

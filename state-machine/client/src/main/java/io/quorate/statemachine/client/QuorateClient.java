@@ -1,5 +1,6 @@
 package io.quorate.statemachine.client;
 
+import io.quorate.statemachine.net.library.Library;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
@@ -32,7 +33,10 @@ public final class QuorateClient implements AutoCloseable {
     private boolean closed;
 
     private QuorateClient(ClientConfig config, ClientThreads threads, boolean alone, CallRouting routing) {
-        this.loop = new ClientLoop(Objects.requireNonNull(config, "config"), threads.next(), routing);
+        if (Objects.requireNonNull(config, "config").tls().isPresent()) {
+            Library.RATIS_THIRDPARTY.checkForClient();
+        }
+        this.loop = new ClientLoop(config, threads.next(), routing);
         this.threads = threads;
         this.alone = alone;
     }

@@ -17,6 +17,7 @@ import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.host.LogFork;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.net.NodeAddress;
+import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.ops.ArchiveChecks;
 import io.quorate.statemachine.node.ops.ForkOperations;
 import io.quorate.statemachine.node.ops.MembersOperations;
@@ -111,7 +112,7 @@ public final class ClusterAdmin implements AutoCloseable {
             Duration reach,
             Consumer<String> progress) {
         this(
-                new ClusterCalls(new AdminClient(tls, token), checked(seeds), patience, reach, progress),
+                new ClusterCalls(checkedClient(tls, token), checked(seeds), patience, reach, progress),
                 tls,
                 token,
                 progress);
@@ -595,5 +596,14 @@ public final class ClusterAdmin implements AutoCloseable {
             restore.load(reserved);
             return restore.open(reserved);
         });
+    }
+
+    /** Checks the libraries first, because loading the client's class needs them. */
+    private static AdminClient checkedClient(Optional<TlsFiles> tls, Optional<AccessToken> token) {
+        Library.JACKSON.checkForClient();
+        if (tls.isPresent()) {
+            Library.RATIS_THIRDPARTY.checkForClient();
+        }
+        return new AdminClient(tls, token);
     }
 }

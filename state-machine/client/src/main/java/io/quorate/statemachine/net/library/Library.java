@@ -89,8 +89,14 @@ public enum Library {
         }
     }
 
-    /** Returns the message of {@link #check}, if it fails. */
-    public Optional<String> refusal() {
+    /** As {@link #check}, for a client. */
+    public void checkForClient() {
+        refusal().ifPresent(refusal -> {
+            throw new IllegalStateException(refusal);
+        });
+    }
+
+    Optional<String> refusal() {
         return REFUSALS.computeIfAbsent(this, unchecked -> {
             Map<String, String> versions = new TreeMap<>();
             classes.forEach((artifact, type) ->
