@@ -1,12 +1,12 @@
 package io.quorate.tests.node;
 
-import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
@@ -51,7 +51,9 @@ class SleepingShardsTest {
             try (ClusterAdmin admin = nodes.admin()) {
                 admin.init(3);
                 assertThat(createTogether(admin).values()).hasSize(3).allMatch(first -> first >= 10);
-                ClusterCalls calls = NodeModules.calls(admin); SHARDS.forEach(shard -> calls.awaitLeader(shard, calls.deadline())); put(nodes, "first");
+                ClusterCalls calls = NodeModules.calls(admin);
+                SHARDS.forEach(shard -> calls.awaitLeader(shard, calls.deadline()));
+                put(nodes, "first");
                 CHECKPOINTED.forEach(admin.typed()::checkpoint);
                 put(nodes, "second");
             }

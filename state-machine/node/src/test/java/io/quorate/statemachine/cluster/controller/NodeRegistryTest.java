@@ -1,6 +1,5 @@
 package io.quorate.statemachine.cluster.controller;
 
-import io.quorate.statemachine.cluster.controller.ShardCensus;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
