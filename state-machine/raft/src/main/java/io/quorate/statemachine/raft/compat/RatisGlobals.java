@@ -22,7 +22,7 @@ public final class RatisGlobals {
 
         // Ratis keeps the context class loader of the first thread that makes it look a class up.
         try {
-            ContextLoader.call(() -> ReflectionUtils.getClassByNameOrNull(GrpcFactory.class.getName()));
+            ContextLoader.call(() -> ReflectionUtils.getClassByNameOrNull(String.class.getName()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
