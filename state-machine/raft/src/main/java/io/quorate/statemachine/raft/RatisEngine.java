@@ -91,6 +91,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final Ticker ticker;
     private final GroupResources resources;
     private final CheckpointService checkpoints;
+    private final DivisionThreads divisionThreads;
 
     /** The revision of the address book at the last tick. */
     private long addressRevision;
@@ -104,6 +105,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.config = config;
         this.services = services;
         this.host = host;
+        this.divisionThreads = new DivisionThreads(
+                config.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
         sync.limitSnapshots(host.room());
         this.groups = new RatisGroups(this::server, calls, host.threads());
         this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
@@ -227,6 +230,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
                 .setParameters(parameters)
+                .setThreadGroup(divisionThreads)
                 .setStateMachineRegistry(this::stateMachine)
                 .build();
     }
@@ -398,6 +402,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     @Override
     public void close() throws IOException {
         if (server == null) {
+            divisionThreads.release();
             return;
         }
         Set<Peer> others = host.otherPeers();
@@ -416,6 +421,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         try {
             server.close();
         } finally {
+            divisionThreads.release();
             resources.buffers().close();
         }
     }

@@ -452,6 +452,13 @@ final class RatisGroup implements ConsensusGroup {
         return probe.hasOpenRounds() || silence.isLate() || context.state().isWitness() && view.leads();
     }
 
+    boolean runsIn(ThreadGroup threads) {
+        return view.open()
+                .filter(division -> !division.getInfo().getLifeCycleState().isClosingOrClosed())
+                .filter(division -> division.getThreadGroup() == threads)
+                .isPresent();
+    }
+
     /** Returns whether Ratis has created the division, and it is not being closed. */
     boolean isStarted() {
         return machine.durability().isPresent() && !context.health().isClosing();
