@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A shard as one of its replicas sees it, with the rules for what it adds to its {@link Family} and what it may do. Pure.
@@ -175,10 +176,19 @@ record FamilyMember(
 
     /** Records that this primary has dropped a slot. */
     Family detach(Family family, String slot) {
+        return linksOfSlot(family, slot)
+                .reduce(family, (next, link) -> next.with(link.at(Stage.DETACHING)), Family::merge);
+    }
+
+    /** Returns true if the standby of a dropped slot has yet to confirm that. */
+    boolean awaitsDetachment(Family family, String slot) {
+        return linksOfSlot(family, slot).anyMatch(link -> link.stage() == Stage.DETACHING);
+    }
+
+    private Stream<Link> linksOfSlot(Family family, String slot) {
         return family.linksFrom(side()).stream()
                 .filter(link -> link.attachment().generation() == generation()
-                        && link.attachment().slot().equals(slot))
-                .reduce(family, (next, link) -> next.with(link.at(Stage.DETACHING)), Family::merge);
+                        && link.attachment().slot().equals(slot));
     }
 
     /**

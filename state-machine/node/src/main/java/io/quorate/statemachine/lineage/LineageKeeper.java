@@ -284,9 +284,9 @@ public final class LineageKeeper implements AutoCloseable {
 
     /** Records that a slot was dropped, and tells its standby if that can be reached. Blocking. */
     public void dropped(HostedShard replica, String slot) {
-        Family before = familyOf(LocalFamilies.memberOf(replica));
+        // The periodic check may have recorded the drop first, so a family that stays the same can still have news.
         update(replica, (member, family) -> member.detach(family, slot))
-                .filter(key -> store.get(key) != before)
+                .filter(key -> LocalFamilies.memberOf(replica).awaitsDetachment(store.get(key), slot))
                 .ifPresent(key -> exchange(key, false));
     }
 

@@ -70,6 +70,18 @@ class FamilyMemberTest {
     }
 
     @Test
+    void aDetachmentIsAwaitedUntilItIsConfirmedEvenIfItWasRecordedBefore() {
+        assertThat(a.member().awaitsDetachment(a.family, b.slot())).isFalse();
+        a.detach(b);
+        a.detach(b);
+        assertThat(a.member().awaitsDetachment(a.family, b.slot())).isTrue();
+        assertThat(a.member().awaitsDetachment(a.family, "other")).isFalse();
+
+        a.call(b);
+        assertThat(a.member().awaitsDetachment(a.family, b.slot())).isFalse();
+    }
+
+    @Test
     void aStandbyThatMissedItsDetachmentReplacesItsPrimary() {
         a.detach(b);
         b.promote(false);

@@ -78,7 +78,7 @@ final class ModelSide {
         family = family.merge(follower.family);
     }
 
-    private String slot() {
+    String slot() {
         return side.toString();
     }
 
