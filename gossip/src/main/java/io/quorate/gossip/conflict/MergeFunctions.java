@@ -1,5 +1,6 @@
 package io.quorate.gossip.conflict;
 
+import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.MergeFunction;
@@ -43,7 +44,7 @@ public final class MergeFunctions {
     private static Map<String, MergeFunction> load(List<String> failures) {
         Map<String, MergeFunction> functions = new TreeMap<>();
         Iterator<MergeFunction> providers =
-                ServiceLoader.load(MergeFunction.class).iterator();
+                ServiceLoader.load(MergeFunction.class, ContextLoader.usable()).iterator();
         // The loader skips a broken provider, but may repeat an error in finding the service files.
         while (failures.size() < 16) {
             try {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.gossip.conflict.WriteRefusedException.Reason;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.DataType;
 import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.KeyState;
@@ -24,6 +25,7 @@ import io.quorate.wal.merge.VersionVector;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.stream.IntStream;
@@ -232,6 +234,19 @@ class KeyedStateTest {
         assertThatThrownBy(() -> MergeFunctions.require(a.policy))
                 .hasMessageContaining("no merge function 'missing' on this node, which has [letters")
                 .hasMessageContaining("NoSuchFunction");
+    }
+
+    /** The threads of gRPC are shared, and have the context class loader of whoever started them. */
+    @Test
+    void aMergeFunctionIsFoundOnAThreadWhoseContextClassLoaderSeesNoLibrary() {
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        Thread.currentThread().setContextClassLoader(ClassLoader.getPlatformClassLoader());
+        try {
+            assertThat(MergeFunctions.require(ConflictPolicy.of(Map.of(ConflictPolicy.CONFLICTS, "merge:letters"))))
+                    .isPresent();
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
     }
 
     @Test
