@@ -1,13 +1,18 @@
 #!/usr/bin/env bash
 # Compares the HTTP API with etcd's HTTP gateway:  bench/http/compare.sh [raft|paxos|etcd]...
-# Each system in turn gets three new servers on loopback, and wrk holds 256 connections to the leader. It needs wrk, curl and etcd.
-# WARMUP and DURATION are the seconds of each kind of request, and the ports from PORT to PORT + 13 must be free.
+# Each system in turn gets three new servers, and wrk connects to the leader. It needs wrk, curl and etcd. These variables change it:
+#   TLS=1         HTTPS with a token, and mutual TLS between the servers
+#   ROUND_TRIP    the milliseconds between servers, which need TLS=1, root, Python 3 and iproute2; the default is loopback
+#   CONNECTIONS   of the loads put and get
+#   WARMUP        the seconds of put, and of get, before the measurement; the other loads warm up for a sixth of it
+#   DURATION      the seconds of each load in each of the ROUNDS
+#   PORT          the ports from it to PORT + 13 must be free
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 quorate=$here/../../quorate
-: "${WARMUP:=60}" "${DURATION:=3}" "${ROUNDS:=4}" "${PORT:=17000}"
+: "${WARMUP:=60}" "${DURATION:=3}" "${ROUNDS:=4}" "${PORT:=17000}" "${CONNECTIONS:=256}" "${TLS:=0}" "${ROUND_TRIP:=0}"
 export QUORATE_JAVA_OPTS=${QUORATE_JAVA_OPTS:--Xmx512m}
-unset QUORATE_SERVER QUORATE_TLS_CA QUORATE_TLS_CERT QUORATE_TLS_KEY
+unset QUORATE_SERVER QUORATE_TLS_CA QUORATE_TLS_CERT QUORATE_TLS_KEY TOKEN
 
 fail() {
     echo "compare.sh: $*" >&2
@@ -22,6 +27,15 @@ done
 for program in wrk curl; do
     command -v $program >/dev/null || fail "$program is not installed"
 done
+
+[[ $TLS == [01] ]] || fail "TLS must be 0 or 1, not '$TLS'"
+[[ $ROUND_TRIP =~ ^(0|[1-9][0-9]{0,2})$ ]] || fail "ROUND_TRIP must be from 0 to 999 milliseconds, not '$ROUND_TRIP'"
+((ROUND_TRIP == 0 || TLS)) || fail "ROUND_TRIP needs TLS=1, because a node serves keys beyond loopback only with TLS"
+if ((ROUND_TRIP > 0)) && [[ -z ${COMPARE_APART:-} ]]; then
+    "$quorate" --version >/dev/null # A build may need the network.
+    COMPARE_APART=1 exec unshare --net --mount python3 "$here/../src/main/resources/io/quorate/cli/bench/system/distance.py" \
+        "$ROUND_TRIP" bash "${BASH_SOURCE[0]}" "$@"
+fi
 
 work=$(mktemp -d)
 servers=()
@@ -41,14 +55,33 @@ await() {
     done
 }
 
-peer() { echo "127.0.0.1:$((PORT + $1))"; }
-http() { echo "127.0.0.1:$((PORT + 10 + $1))"; }
+host() { if ((ROUND_TRIP > 0)); then echo "10.77.0.$1"; else echo 127.0.0.1; fi; }
+peer() { echo "$(host "$1"):$((PORT + $1))"; }
+http() { echo "$(host "$1"):$((PORT + 10 + $1))"; }
+
+# serve NUMBER COMMAND...
+serve() {
+    local enter=()
+    ((ROUND_TRIP == 0)) || enter=(nsenter "--net=/run/netns/n$1")
+    "${enter[@]}" "${@:2}" >"$data/n$1.log" 2>&1 &
+    servers+=($!)
+}
+
+scheme=http
+if ((TLS)); then
+    scheme=https
+    "$quorate" certs init "$work/tls" --hosts "n1=$(host 1),n2=$(host 2),n3=$(host 3)" >/dev/null
+    "$quorate" certs token load --role writer --save "$work/token" >>"$work/tls/access.yaml" 2>/dev/null
+    TOKEN=$(<"$work/token")
+    export TOKEN QUORATE_TLS_CA=$work/tls/ca.crt QUORATE_TLS_CERT=$work/tls/operator.crt QUORATE_TLS_KEY=$work/tls/operator.key
+    export CURL_CA_BUNDLE=$work/tls/ca.crt
+fi
 
 start_quorate() {
     for i in 1 2 3; do
         printf 'node: n%s\nlisten: %s\nhttp: %s\ndataDirectory: n%s\n' $i "$(peer $i)" "$(http $i)" $i >"$data/n$i.yaml"
-        "$quorate" node --config "$data/n$i.yaml" >"$data/n$i.log" 2>&1 &
-        servers+=($!)
+        ((!TLS)) || cat "$work/tls/n$i.snippet.yaml" >>"$data/n$i.yaml"
+        serve $i "$quorate" node --config "$data/n$i.yaml"
     done
     for i in 1 2 3; do await grep -qs 'runs at' "$data/n$i.log"; done
     cat >"$data/cluster.yaml" <<END
@@ -64,13 +97,13 @@ END
     api=quorate
     warmup=$(((WARMUP + 1) / 2))
     names=(shard route)
-    declare -gA urls=([shard]="http://$(http 1)/api/v1/shards/shard/keys/" [route]="http://$(http 1)/api/v1/shards/route/keys/")
+    declare -gA urls=([shard]="$scheme://$(http 1)/api/v1/shards/shard/keys/" [route]="$scheme://$(http 1)/api/v1/shards/route/keys/")
 }
 
 find_etcd_leader() {
     for i in 1 2 3; do
-        if curl -sf -m 5 --noproxy '*' -d '{}' "http://$(http $i)/v3/maintenance/status" | grep -qE '"member_id":("[0-9]+").*"leader":\1'; then
-            declare -gA urls=([gateway]="http://$(http $i)/")
+        if curl -sf -m 5 --noproxy '*' -d '{}' "$scheme://$(http $i)/v3/maintenance/status" | grep -qE '"member_id":("[0-9]+").*"leader":\1'; then
+            declare -gA urls=([gateway]="$scheme://$(http $i)/")
             return 0
         fi
     done
@@ -79,11 +112,13 @@ find_etcd_leader() {
 
 start_etcd() {
     for i in 1 2 3; do
-        etcd --name=n$i --data-dir="$data/n$i" --pre-vote=true --logger=zap --log-level=error \
-            --listen-client-urls="http://$(http $i)" --advertise-client-urls="http://$(http $i)" \
-            --listen-peer-urls="http://$(peer $i)" --initial-advertise-peer-urls="http://$(peer $i)" \
-            --initial-cluster="n1=http://$(peer 1),n2=http://$(peer 2),n3=http://$(peer 3)" >"$data/n$i.log" 2>&1 &
-        servers+=($!)
+        local files=$work/tls/n$i secured=()
+        ((!TLS)) || secured=(--cert-file="$files.crt" --key-file="$files.key" --peer-cert-file="$files.crt" --peer-key-file="$files.key"
+            --peer-trusted-ca-file="$work/tls/ca.crt" --peer-client-cert-auth)
+        serve $i etcd --name=n$i --data-dir="$data/n$i" --pre-vote=true --logger=zap --log-level=error "${secured[@]}" \
+            --listen-client-urls="$scheme://$(http $i)" --advertise-client-urls="$scheme://$(http $i)" \
+            --listen-peer-urls="$scheme://$(peer $i)" --initial-advertise-peer-urls="$scheme://$(peer $i)" \
+            --initial-cluster="n1=$scheme://$(peer 1),n2=$scheme://$(peer 2),n3=$scheme://$(peer 3)"
     done
     await find_etcd_leader
     api=etcd
@@ -91,10 +126,15 @@ start_etcd() {
     names=(gateway)
 }
 
-# load LABEL METHOD NAME SECONDS
+# load LABEL put|get|one|connect NAME SECONDS
 load() {
-    printf '%-6s %-8s %s %-8s' "$system" "$1" "$2" "$3"
-    wrk -t1 -c256 -d"$4s" --timeout 10s -s "$here/requests.lua" "${urls[$3]}" -- $api "$2" | sed -n 's/^result//p'
+    local connections=$CONNECTIONS requests=("$2")
+    case $2 in
+        one) connections=1 requests=(put) ;;
+        connect) connections=8 requests=(get close) ;;
+    esac
+    printf '%-6s %-8s %-7s %-8s' "$system" "$1" "$2" "$3"
+    wrk -t1 -c"$connections" -d"$4s" --timeout 10s -s "$here/requests.lua" "${urls[$3]}" -- $api "${requests[@]}" | sed -n 's/^result//p'
 }
 
 for system; do
@@ -103,13 +143,15 @@ for system; do
     for method in put get; do
         for name in "${names[@]}"; do load warm-up $method "$name" "$warmup"; done
     done
-    for method in put get; do
-        for round in $(seq "$ROUNDS"); do
+    for kind in connect one; do load warm-up $kind "${names[0]}" $(((warmup + 2) / 3)); done
+    for round in $(seq "$ROUNDS"); do
+        for method in put get; do
             # The order alternates, because a node is still getting faster.
             for ((i = 0; i < ${#names[@]}; i++)); do
                 load "round $round" $method "${names[(i + round + 1) % ${#names[@]}]}" "$DURATION"
             done
         done
+        for kind in connect one; do load "round $round" $kind "${names[0]}" "$DURATION"; done
     done
     stop_servers
     rm -rf "$data"

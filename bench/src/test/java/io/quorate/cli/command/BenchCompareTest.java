@@ -37,6 +37,8 @@ class BenchCompareTest {
                 "compare --phases one --svg cold.svg | add cold to --phases",
                 "compare --phases reads --state-machines none | nothing to read",
                 "compare --warmup-max 5ms | at least 1s",
+                "compare --round-trip 2s | at most 200ms",
+                "compare --systems sofajraft --tls | only without --tls",
                 "ycsb --systems raft-grpc | raft, paxos or etcd",
                 "ycsb --systems sofajraft | raft, paxos or etcd",
                 "ycsb --workloads , | --workloads",
@@ -76,6 +78,19 @@ class BenchCompareTest {
 
         assertComplete(
                 bench("compare --systems etcd" + EVERY_PHASE, ExitCode.OK).at("/trials/0"));
+    }
+
+    @Test
+    @Tag("release")
+    void raftIsMeasuredWithTls() throws IOException {
+        JsonNode result = run(
+                "compare --systems raft --state-machines rocksdb --phases one --duration 1s --tls --keep", ExitCode.OK);
+
+        assertThat(result.at("/trials/0/loads/one/perSecond").asDouble()).isPositive();
+        assertThat(directory.toFile().listFiles()).singleElement().satisfies(servers -> assertThat(
+                        servers.toPath().resolve("n1.yaml"))
+                .content()
+                .contains("tls:"));
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -27,13 +29,16 @@ public final class NodeProcesses implements AutoCloseable {
     private static final Duration START = Duration.ofSeconds(60);
     private static final int CONNECT_MILLIS = 200;
     /** By name: what starts nodes must not depend on all commands. */
-    private static final String MAIN = "io.quorate.cli.command.Main";
+    public static final String MAIN = "io.quorate.cli.command.Main";
 
     private final ProcessCluster processes;
     private final List<Integer> ports;
     private final List<String> jvmArgs;
     private final String settings;
     private final UnaryOperator<JavaProcessSpec> tuning;
+
+    private IntFunction<String> hosts = node -> "127.0.0.1";
+    private Optional<TlsFiles> clientTls = Optional.empty();
 
     /**
      * @param nodes how many there may be
@@ -67,12 +72,18 @@ public final class NodeProcesses implements AutoCloseable {
         this.tuning = tuning;
     }
 
+    /** Before any node starts, sets the host of each by its number, and the files with which admins and clients connect. */
+    public void reachAt(IntFunction<String> nodeHosts, Optional<TlsFiles> tls) {
+        hosts = nodeHosts;
+        clientTls = tls;
+    }
+
     public int port(int node) {
         return ports.get(node - 1);
     }
 
     public String address(int node) {
-        return "127.0.0.1:" + port(node);
+        return hosts.apply(node) + ":" + port(node);
     }
 
     public static String name(int node) {
@@ -102,13 +113,14 @@ public final class NodeProcesses implements AutoCloseable {
 
     /** Returns an admin whose seeds are the first {@code count} nodes. The caller closes it. */
     public ClusterAdmin admin(int count, Duration timeout, Consumer<String> progress) {
-        return new ClusterAdmin(addresses(count), Optional.empty(), timeout, progress);
+        return new ClusterAdmin(addresses(count), clientTls, timeout, progress);
     }
 
     /** Returns a client whose seeds are the first {@code count} nodes. The caller closes it. */
     public QuorateClient client(int count, Duration timeout) {
-        return QuorateClient.create(
-                ClientConfig.of(addresses(count).toArray(String[]::new)).withTimeout(timeout));
+        ClientConfig config =
+                ClientConfig.of(addresses(count).toArray(String[]::new)).withTimeout(timeout);
+        return QuorateClient.create(clientTls.map(config::withTls).orElse(config));
     }
 
     /** Where a node keeps its data. */
@@ -158,13 +170,17 @@ public final class NodeProcesses implements AutoCloseable {
     }
 
     public void awaitListening(int node) throws InterruptedException {
-        process(node).awaitStarted(() -> canConnect(port(node)), START);
+        process(node).awaitStarted(() -> canConnect(hosts.apply(node), port(node)), START);
     }
 
     /** Whether a server listens on this loopback port. */
     public static boolean canConnect(int port) {
+        return canConnect("127.0.0.1", port);
+    }
+
+    public static boolean canConnect(String host, int port) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress("127.0.0.1", port), CONNECT_MILLIS);
+            socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
             return true;
         } catch (IOException notYet) {
             return false;

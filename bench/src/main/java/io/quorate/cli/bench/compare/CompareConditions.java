@@ -22,6 +22,15 @@ public final class CompareConditions {
                         + " starting from an empty store. A majority syncs each write, and the leader applies it, before the answer. The cold phase lasts"
                         + " %.0f s and the other loads %.0f s each.",
                 PutLoad.VALUE_BYTES, plan.keys(), plan.coldMillis() / 1e3, plan.warmMillis() / 1e3));
+        if (plan.tls()) {
+            conditions.add(
+                    "TLS: servers and client show each other certificates with P-256 keys. Quorate also checks each caller's role.");
+        }
+        if (plan.roundTripMillis() > 0) {
+            conditions.add(text(
+                    "Network: a round trip between servers takes %d ms more, in a relay that shares the machine. The client reaches each server directly.",
+                    plan.roundTripMillis()));
+        }
         conditions.addAll(ofOptionalPhases(plan));
         conditions.add(text(
                 "Gaps: the longest time between two acknowledgements in a round, with a write every millisecond. Kills are at least %.0f s"

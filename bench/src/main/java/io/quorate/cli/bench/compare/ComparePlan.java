@@ -14,6 +14,8 @@ import java.util.stream.Stream;
  * @param jvmArgs options of every server that is a JVM
  * @param quorateJvmArgs further options of Quorate's nodes
  * @param peers the build directory of the module bench/peers
+ * @param tls whether servers and client use mutual TLS
+ * @param roundTripMillis the round-trip time between servers; 0 on loopback
  */
 public record ComparePlan(
         List<ComparePhase> phases,
@@ -29,7 +31,9 @@ public record ComparePlan(
         long peerElectionMillis,
         List<String> jvmArgs,
         List<String> quorateJvmArgs,
-        String peers) {
+        String peers,
+        boolean tls,
+        long roundTripMillis) {
     public ComparePlan {
         phases = phases.stream().distinct().sorted().toList();
         jvmArgs = List.copyOf(jvmArgs);

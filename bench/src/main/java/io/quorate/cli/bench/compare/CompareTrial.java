@@ -1,8 +1,10 @@
 package io.quorate.cli.bench.compare;
 
 import io.quorate.cli.bench.measure.GeneratorJvm;
+import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.process.ProcessFailedException;
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -18,7 +20,10 @@ public record CompareTrial(
     public TrialResult run(Consumer<String> progress) throws IOException, InterruptedException {
         try {
             return GeneratorJvm.run(
-                    this, TrialResult.class, line -> progress.accept(system + "/" + stateMachine + ": " + line));
+                    plan.roundTripMillis() > 0 ? ServerNetwork.withRoundTrip(plan.roundTripMillis()) : List.of(),
+                    this,
+                    TrialResult.class,
+                    line -> progress.accept(system + "/" + stateMachine + ": " + line));
         } catch (ProcessFailedException e) {
             return TrialResult.failed(system, stateMachine, e.getMessage());
         }

@@ -13,6 +13,7 @@ import io.quorate.cli.bench.peer.PeerServers;
 import io.quorate.cli.bench.quorate.NodeFootprint;
 import io.quorate.cli.bench.quorate.OneShardCluster;
 import io.quorate.cli.bench.system.KeyValueCluster;
+import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.kv.KvApplication;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** Starts the servers of a trial, and takes them through the phases. */
@@ -90,10 +92,12 @@ final class TrialRunner {
     }
 
     private KeyValueCluster start(ProcessCluster processes) throws IOException, InterruptedException {
-        PeerServers peers = new PeerServers(processes, plan.peerElectionMillis());
+        ServerNetwork plain = new ServerNetwork(plan.roundTripMillis() > 0, Optional.empty());
+        ServerNetwork network = plan.tls() ? plain.withTls(processes.directory().resolve("tls")) : plain;
+        PeerServers peers = new PeerServers(processes, network, plan.peerElectionMillis());
         return switch (trial.system()) {
-            case RAFT, PAXOS -> quorate(processes, trial.system(), "");
-            case RAFT_GRPC -> quorate(processes, ComparedSystem.RAFT, "frames: false\n");
+            case RAFT, PAXOS -> quorate(processes, network, trial.system(), "");
+            case RAFT_GRPC -> quorate(processes, network, ComparedSystem.RAFT, "frames: false\n");
             case SOFAJRAFT ->
                 peers.jraft(
                         Path.of(plan.peers()),
@@ -103,10 +107,12 @@ final class TrialRunner {
         };
     }
 
-    private KeyValueCluster quorate(ProcessCluster processes, ComparedSystem engine, String settings)
+    private KeyValueCluster quorate(
+            ProcessCluster processes, ServerNetwork network, ComparedSystem engine, String settings)
             throws IOException, InterruptedException {
         return OneShardCluster.start(
                 processes,
+                network,
                 plan.nodeJvmArgs(),
                 settings,
                 new Consensus(engine.toString(), Map.of()),

@@ -26,7 +26,13 @@ public final class GeneratorJvm {
      */
     public static <R> R run(Record task, Class<R> resultType, Consumer<String> progress)
             throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
+        return run(List.of(), task, resultType, progress);
+    }
+
+    /** Runs it behind a launcher, which replaces itself by the command line that follows it. */
+    public static <R> R run(List<String> launcher, Record task, Class<R> resultType, Consumer<String> progress)
+            throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(launcher);
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
         command.addAll(List.of("-cp", System.getProperty("java.class.path")));

@@ -1,19 +1,24 @@
 package io.quorate.cli.bench.peer;
 
 import io.quorate.cli.bench.system.KeyValueTarget;
+import io.quorate.statemachine.raft.TlsFiles;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.CodedOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnknownFieldSet;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
+import org.apache.ratis.thirdparty.io.grpc.ChannelCredentials;
+import org.apache.ratis.thirdparty.io.grpc.Grpc;
+import org.apache.ratis.thirdparty.io.grpc.InsecureChannelCredentials;
 import org.apache.ratis.thirdparty.io.grpc.ManagedChannel;
-import org.apache.ratis.thirdparty.io.grpc.ManagedChannelBuilder;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
+import org.apache.ratis.thirdparty.io.grpc.TlsChannelCredentials;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 import org.apache.ratis.thirdparty.io.grpc.stub.StreamObserver;
 
@@ -36,10 +41,17 @@ final class EtcdEndpoint implements PeerEndpoint {
     private final ManagedChannel channel;
     private final IntFunction<EtcdEndpoint> members;
 
-    EtcdEndpoint(int port, IntFunction<EtcdEndpoint> members) {
-        this.channel = ManagedChannelBuilder.forAddress("127.0.0.1", port)
+    EtcdEndpoint(String host, int port, Optional<TlsFiles> tls, IntFunction<EtcdEndpoint> members) throws IOException {
+        ChannelCredentials credentials = tls.isEmpty()
+                ? InsecureChannelCredentials.create()
+                : TlsChannelCredentials.newBuilder()
+                        .trustManager(tls.get().trusted().toFile())
+                        .keyManager(
+                                tls.get().certificate().toFile(),
+                                tls.get().privateKey().toFile())
+                        .build();
+        this.channel = Grpc.newChannelBuilderForAddress(host, port, credentials)
                 .proxyDetector(address -> null)
-                .usePlaintext()
                 .directExecutor()
                 .disableRetry()
                 .build();

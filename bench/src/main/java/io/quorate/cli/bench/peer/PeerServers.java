@@ -3,10 +3,12 @@ package io.quorate.cli.bench.peer;
 import static io.quorate.cli.bench.system.KeyValueCluster.SERVERS;
 
 import io.quorate.cli.bench.system.KeyValueCluster;
+import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessSpec;
+import io.quorate.statemachine.raft.TlsFiles;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
@@ -24,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** Starts three servers of another system on free loopback ports. */
-public record PeerServers(ProcessCluster processes, long electionMillis) {
+/** Starts three servers of another system on free ports. Only etcd can leave loopback, or use TLS. */
+public record PeerServers(ProcessCluster processes, ServerNetwork network, long electionMillis) {
     private static final String JRAFT_MAIN = "io.quorate.peers.jraft.JraftServer";
     private static final Duration START_TIMEOUT = Duration.ofSeconds(90);
 
@@ -79,36 +81,50 @@ public record PeerServers(ProcessCluster processes, long electionMillis) {
     /** The servers end when the calling thread does, even if this process is killed. */
     public KeyValueCluster etcd() throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.pick(2 * SERVERS);
-        List<String> urls =
-                ports.stream().map(port -> "http://127.0.0.1:" + port).toList();
+        String scheme = network.clientTls().isPresent() ? "https://" : "http://";
+        List<String> urls = IntStream.range(0, 2 * SERVERS)
+                .mapToObj(port -> scheme + network.host(port % SERVERS) + ":" + ports.get(port))
+                .toList();
         String members = IntStream.range(0, SERVERS)
                 .mapToObj(server -> name(server) + "=" + urls.get(SERVERS + server))
                 .collect(Collectors.joining(","));
         List<EtcdEndpoint> endpoints = new ArrayList<>();
         for (int server = 0; server < SERVERS; server++) {
-            start(
-                    server,
-                    List.of(
-                            "setpriv",
-                            "--pdeathsig=KILL",
-                            "etcd",
-                            "--name=" + name(server),
-                            "--data-dir=" + data(server),
-                            "--listen-client-urls=" + urls.get(server),
-                            "--advertise-client-urls=" + urls.get(server),
-                            "--listen-peer-urls=" + urls.get(SERVERS + server),
-                            "--initial-advertise-peer-urls=" + urls.get(SERVERS + server),
-                            "--initial-cluster=" + members,
-                            "--election-timeout=" + electionMillis,
-                            "--heartbeat-interval=" + electionMillis / 10,
-                            "--pre-vote=true",
-                            "--quota-backend-bytes=" + (8L << 30),
-                            "--logger=zap",
-                            "--log-level=error"));
-            endpoints.add(new EtcdEndpoint(ports.get(server), endpoints::get));
+            List<String> command = new ArrayList<>(network.launcher(server));
+            command.addAll(List.of(
+                    "setpriv",
+                    "--pdeathsig=KILL",
+                    "etcd",
+                    "--name=" + name(server),
+                    "--data-dir=" + data(server),
+                    "--listen-client-urls=" + urls.get(server),
+                    "--advertise-client-urls=" + urls.get(server),
+                    "--listen-peer-urls=" + urls.get(SERVERS + server),
+                    "--initial-advertise-peer-urls=" + urls.get(SERVERS + server),
+                    "--initial-cluster=" + members,
+                    "--election-timeout=" + electionMillis,
+                    "--heartbeat-interval=" + electionMillis / 10,
+                    "--pre-vote=true",
+                    "--quota-backend-bytes=" + (8L << 30),
+                    "--logger=zap",
+                    "--log-level=error"));
+            network.serverTls(server).ifPresent(files -> command.addAll(etcdTls(files)));
+            start(server, command);
+            endpoints.add(
+                    new EtcdEndpoint(network.host(server), ports.get(server), network.clientTls(), endpoints::get));
         }
         awaitListening(ports);
         return new LeaderFollowingClient(endpoints);
+    }
+
+    private static List<String> etcdTls(TlsFiles files) {
+        return Stream.of("--", "--peer-")
+                .flatMap(side -> Stream.of(
+                        side + "cert-file=" + files.certificate(),
+                        side + "key-file=" + files.privateKey(),
+                        side + "trusted-ca-file=" + files.trusted(),
+                        side + "client-cert-auth=true"))
+                .toList();
     }
 
     private void start(int server, List<String> command) throws IOException {
@@ -118,7 +134,8 @@ public record PeerServers(ProcessCluster processes, long electionMillis) {
     private void awaitListening(List<Integer> ports) throws InterruptedException {
         for (int server = 0; server < SERVERS; server++) {
             int port = ports.get(server);
-            processes.get(name(server)).awaitStarted(() -> NodeProcesses.canConnect(port), START_TIMEOUT);
+            String host = network.host(server);
+            processes.get(name(server)).awaitStarted(() -> NodeProcesses.canConnect(host, port), START_TIMEOUT);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.cli.bench.quorate;
 
 import io.quorate.cli.bench.system.KeyValueCluster;
+import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.QuorateClient;
@@ -15,7 +16,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,13 +44,29 @@ public final class OneShardCluster implements KeyValueCluster {
     public static OneShardCluster start(
             ProcessCluster processes, List<String> jvmArgs, String settings, Consensus consensus, String application)
             throws IOException, InterruptedException {
-        NodeProcesses nodes = new NodeProcesses(
-                processes,
-                SERVERS,
-                jvmArgs,
-                settings,
-                application.equals(KvApplication.NAME) ? UnaryOperator.identity() : StatelessNode::insteadOf);
-        nodes.launchAll(SERVERS);
+        return start(processes, ServerNetwork.LOOPBACK, jvmArgs, settings, consensus, application);
+    }
+
+    public static OneShardCluster start(
+            ProcessCluster processes,
+            ServerNetwork network,
+            List<String> jvmArgs,
+            String settings,
+            Consensus consensus,
+            String application)
+            throws IOException, InterruptedException {
+        NodeProcesses nodes =
+                new NodeProcesses(processes, SERVERS, jvmArgs, settings, node -> (application.equals(KvApplication.NAME)
+                                ? node
+                                : StatelessNode.insteadOf(node))
+                        .withLauncher(network.launcher(NodeProcesses.number(node.name()) - 1)));
+        nodes.reachAt(node -> network.host(node - 1), network.clientTls());
+        for (int node = 1; node <= SERVERS; node++) {
+            nodes.launch(node, network.nodeSettings(node - 1));
+        }
+        for (int node = 1; node <= SERVERS; node++) {
+            nodes.awaitListening(node);
+        }
         ClusterAdmin admin = nodes.admin(SERVERS, TIMEOUT, log::info);
         try {
             admin.init(SERVERS);

@@ -5,6 +5,7 @@ import io.quorate.cli.bench.measure.GeneratorJvm;
 import io.quorate.cli.bench.peer.PeerServers;
 import io.quorate.cli.bench.quorate.OneShardCluster;
 import io.quorate.cli.bench.system.KeyValueCluster;
+import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.cli.process.ProcessFailedException;
@@ -70,7 +71,7 @@ public record YcsbTrial(ComparedSystem system, YcsbPlan plan, String directory, 
 
     private KeyValueCluster start(ProcessCluster processes) throws IOException, InterruptedException {
         if (system == ComparedSystem.ETCD) {
-            return new PeerServers(processes, ETCD_DEFAULT_ELECTION_MILLIS).etcd();
+            return new PeerServers(processes, ServerNetwork.LOOPBACK, ETCD_DEFAULT_ELECTION_MILLIS).etcd();
         }
         return OneShardCluster.start(
                 processes, plan.jvmArgs(), "", new Consensus(system.toString(), Map.of()), KvApplication.NAME);

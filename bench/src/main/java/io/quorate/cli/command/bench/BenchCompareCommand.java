@@ -176,6 +176,20 @@ final class BenchCompareCommand implements Callable<Integer> {
     private Duration peerElection;
 
     @Option(
+            names = "--tls",
+            description = "Use mutual TLS between the servers, and to the client. SOFAJRaft cannot take part.")
+    private boolean tls;
+
+    @Option(
+            names = "--round-trip",
+            paramLabel = "TIME",
+            defaultValue = "0s",
+            converter = Converters.TimeOrNone.class,
+            description =
+                    "The round-trip time between the servers, up to 200ms; a bare number is seconds. It needs root, Python 3 and iproute2, and SOFAJRaft cannot take part. Default: ${DEFAULT-VALUE}.")
+    private Duration roundTrip;
+
+    @Option(
             names = "--peer-build",
             paramLabel = "DIR",
             converter = Converters.Directory.class,
@@ -233,6 +247,9 @@ final class BenchCompareCommand implements Callable<Integer> {
                 "the state machine none has nothing to read: add rocksdb to --state-machines");
         refuseIf(
                 warmupMax.toMillis() < 1000, "--warmup-max must be at least 1s, but is " + warmupMax.toMillis() + "ms");
+        refuseIf(
+                roundTrip.toMillis() > 200,
+                "--round-trip must be at most 200ms, but is " + roundTrip.toMillis() + "ms");
         CompareResult result = compare();
         try {
             output.print(CompareTables.text(result), Output.toJson(result), () -> ComparePage.html(result));
@@ -259,7 +276,9 @@ final class BenchCompareCommand implements Callable<Integer> {
                 peerElection.toMillis(),
                 nodes.arguments(),
                 quorateJvmArgs,
-                peers.toAbsolutePath().toString());
+                peers.toAbsolutePath().toString(),
+                tls,
+                roundTrip.toMillis());
         Map<ComparedSystem, String> missing = missing();
         missing.forEach((system, reason) -> refuseIf(systems.contains(system), "--systems: " + reason));
         List<ComparedSystem> chosen = (systems.isEmpty() ? DEFAULT_SYSTEMS : systems)
@@ -313,7 +332,9 @@ final class BenchCompareCommand implements Callable<Integer> {
 
     private Map<ComparedSystem, String> missing() throws IOException {
         Map<ComparedSystem, String> missing = new EnumMap<>(ComparedSystem.class);
-        if (PeerServers.jraftVersion(peers).isEmpty()) {
+        if (tls || roundTrip.toMillis() > 0) {
+            missing.put(ComparedSystem.SOFAJRAFT, "SOFAJRaft is measured only without --tls and --round-trip");
+        } else if (PeerServers.jraftVersion(peers).isEmpty()) {
             missing.put(
                     ComparedSystem.SOFAJRAFT,
                     "there is no SOFAJRaft server in " + peers + "; build it with '" + BUILD + "'");

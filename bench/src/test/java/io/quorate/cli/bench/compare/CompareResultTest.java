@@ -204,8 +204,8 @@ class CompareResultTest {
     }
 
     private static CompareResult rounds(List<List<TrialResult>> rounds) {
-        ComparePlan plan =
-                new ComparePlan(List.of(ComparePhase.values()), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, List.of(), List.of(), "");
+        ComparePlan plan = new ComparePlan(
+                List.of(ComparePhase.values()), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, List.of(), List.of(), "", false, 0);
         return new CompareResult("now", "here", plan, rounds, List.of());
     }
 }
