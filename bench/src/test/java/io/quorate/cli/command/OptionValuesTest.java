@@ -82,6 +82,7 @@ class OptionValuesTest {
             Map.entry("--warmup", TIMES),
             Map.entry("--calm", TIMES),
             Map.entry("--settle", TIMES),
+            Map.entry("--round-trip", TIMES),
             Map.entry("--steady-windows", COUNTS),
             Map.entry("--steady-spread", List.of("0", "-1", "1.5", "x", "")),
             Map.entry("--steady-compiling", List.of("0", "-1", "1.5", "x", "")),
