@@ -1,6 +1,5 @@
 package io.quorate.gossip.conflict;
 
-import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.merge.ConflictPolicy;
 import io.quorate.wal.merge.MergeFunction;
@@ -41,10 +40,17 @@ public final class MergeFunctions {
         return function;
     }
 
+    /** Falls back to Quorate's own class loader, because the calling thread's may not see the application. */
     private static Map<String, MergeFunction> load(List<String> failures) {
+        Map<String, MergeFunction> functions = load(ServiceLoader.load(MergeFunction.class), failures);
+        return functions.isEmpty() && failures.isEmpty()
+                ? load(ServiceLoader.load(MergeFunction.class, MergeFunction.class.getClassLoader()), failures)
+                : functions;
+    }
+
+    private static Map<String, MergeFunction> load(ServiceLoader<MergeFunction> loader, List<String> failures) {
         Map<String, MergeFunction> functions = new TreeMap<>();
-        Iterator<MergeFunction> providers =
-                ServiceLoader.load(MergeFunction.class, ContextLoader.usable()).iterator();
+        Iterator<MergeFunction> providers = loader.iterator();
         // The loader skips a broken provider, but may repeat an error in finding the service files.
         while (failures.size() < 16) {
             try {

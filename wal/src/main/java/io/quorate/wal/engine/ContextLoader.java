@@ -15,7 +15,7 @@ public final class ContextLoader {
     private ContextLoader() {}
 
     /** Returns the calling thread's loader if that sees Quorate, because it may also see more of the application. Otherwise it returns Quorate's. */
-    public static ClassLoader usable() {
+    static ClassLoader usable() {
         ClassLoader context = Thread.currentThread().getContextClassLoader();
         ClassLoader own = ContextLoader.class.getClassLoader();
         try {

@@ -25,7 +25,7 @@ final class DivisionThreads extends ThreadGroup {
     @Override
     public void uncaughtException(Thread thread, Throwable failure) {
         if (thread instanceof Daemon && failure instanceof RuntimeException && !isOpen.test(thread.getThreadGroup())) {
-            log.debug("{} failed after its division was closed", thread.getName(), failure);
+            log.debug("{} failed after its division was closed", thread, failure);
         } else {
             super.uncaughtException(thread, failure);
         }
