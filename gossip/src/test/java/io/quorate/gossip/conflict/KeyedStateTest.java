@@ -236,7 +236,7 @@ class KeyedStateTest {
                 .hasMessageContaining("NoSuchFunction");
     }
 
-    /** The threads of gRPC are shared, and have the context class loader of whoever started them. */
+    /** The threads of gRPC are shared, and have the context class loader of the thread that started them. */
     @Test
     void aMergeFunctionIsFoundOnAThreadWhoseContextClassLoaderSeesNoLibrary() {
         ClassLoader before = Thread.currentThread().getContextClassLoader();

@@ -29,7 +29,7 @@ public final class GeneratorJvm {
         return run(List.of(), task, resultType, progress);
     }
 
-    /** Runs it behind a launcher, which replaces itself by the command line that follows it. */
+    /** Runs the task through a launcher command, which executes the command line that follows it. */
     public static <R> R run(List<String> launcher, Record task, Class<R> resultType, Consumer<String> progress)
             throws IOException, InterruptedException {
         List<String> command = new ArrayList<>(launcher);

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 /**
  * How the three servers of a benchmark are reached. Servers are counted from zero.
  *
- * @param apart whether each has its own network namespace, which requires that this process runs behind {@link #withRoundTrip}
+ * @param apart whether each has its own network namespace, which requires that this process was started through {@link #withRoundTrip}
  * @param certificates the directory that {@code quorate certs init} has filled; empty without TLS
  */
 public record ServerNetwork(boolean apart, Optional<Path> certificates) {
