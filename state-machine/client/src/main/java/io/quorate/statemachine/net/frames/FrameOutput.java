@@ -7,13 +7,17 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Arrays;
+import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.Drainable;
 import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.apache.ratis.thirdparty.io.netty.channel.socket.nio.NioSocketChannel;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
 
 /**
- * Writes frames without blocking. A sender writes to an idle plaintext socket on its own thread. Under TLS, in a burst, or while the
- * socket is full, frames gather and the event loop writes them together. Thread-safe.
+ * Writes frames without blocking. A sender writes to an idle socket on its own thread. In a burst, or while the socket is full, frames gather
+ * and the event loop writes them together. Thread-safe.
  */
 final class FrameOutput {
     private static final int READY_BYTES = 256 << 10;
@@ -22,24 +26,37 @@ final class FrameOutput {
     /** A frame that follows a write this closely is likely to have successors. */
     private static final long BURST_NANOS = 20_000;
 
+    private static final byte[] NOTHING = new byte[0];
+
     private final NioSocketChannel channel;
     private final SocketChannel socket;
-    private final boolean plaintext;
+    private final Optional<DirectTls> tls;
     private final Runnable onReady;
 
     private Buffer gathered = new Buffer();
+    /** The end of a TLS record that the socket did not take. It precedes what is gathered. */
+    private byte[] encrypted = NOTHING;
+    /** The most that may be written past Netty. Under TLS it is 0 until Netty has written a frame, and thus the whole handshake. */
+    private int directBytes;
+
     private boolean flushScheduled;
     private long wroteNanos = System.nanoTime() - BURST_NANOS;
-    /** Bytes that are gathered or with Netty. Nothing may overtake them. */
+    /** Bytes that are gathered, encrypted or with Netty. Nothing may overtake them. */
     private volatile long unsentBytes;
 
     private long givenBytes;
 
-    /** @param onReady runs on the event loop when {@link #isReady} has become true again */
-    FrameOutput(NioSocketChannel channel, boolean plaintext, Runnable onReady) {
+    /**
+     * @param channel has its TLS handler, if any
+     * @param onReady runs on the event loop when {@link #isReady} has become true again
+     */
+    FrameOutput(NioSocketChannel channel, Runnable onReady) {
+        Optional<ChannelHandlerContext> secured =
+                Optional.ofNullable(channel.pipeline().context(SslHandler.class));
         this.channel = channel;
         this.socket = (SocketChannel) channel.unsafe().ch();
-        this.plaintext = plaintext;
+        this.tls = secured.flatMap(DirectTls::of);
+        this.directBytes = secured.isEmpty() ? DIRECT_BYTES : 0;
         this.onReady = onReady;
     }
 
@@ -55,10 +72,10 @@ final class FrameOutput {
         if (!socket.isOpen()) {
             return;
         }
-        boolean idle = plaintext && unsentBytes == 0 && System.nanoTime() - wroteNanos >= BURST_NANOS;
+        boolean idle = unsentBytes == 0 && System.nanoTime() - wroteNanos >= BURST_NANOS;
         int length = gathered.add(kind, content);
         givenBytes += length;
-        if (idle && length <= DIRECT_BYTES) {
+        if (idle && length <= directBytes) {
             length -= writeGathered();
         }
         if (length > 0) {
@@ -67,12 +84,18 @@ final class FrameOutput {
         }
     }
 
+    /** Returns by how much the unsent bytes have decreased. */
     private int writeGathered() {
         try {
-            int written = socket.write(ByteBuffer.wrap(gathered.bytes, 0, gathered.size));
-            gathered.remove(written);
+            int taken = gathered.size;
+            if (tls.isPresent()) {
+                encrypted = tls.get().write(gathered.bytes, taken, socket);
+            } else {
+                taken = socket.write(ByteBuffer.wrap(gathered.bytes, 0, taken));
+            }
+            gathered.remove(taken);
             wroteNanos = System.nanoTime();
-            return written;
+            return taken - encrypted.length;
         } catch (IOException broken) {
             return 0; // The event loop meets the same failure, and closes the socket.
         }
@@ -87,21 +110,33 @@ final class FrameOutput {
 
     /** Runs on the event loop. */
     void flush() {
+        byte[] record;
         Buffer rest;
         synchronized (this) {
             flushScheduled = false;
-            if (plaintext && unsentBytes == gathered.size && gathered.size <= DIRECT_BYTES) {
+            if (gathered.size > 0 && unsentBytes == gathered.size && gathered.size <= directBytes) {
                 unsentBytes -= writeGathered();
             }
-            if (gathered.size == 0) {
+            if (gathered.size == 0 && encrypted.length == 0) {
                 return;
             }
+            record = encrypted;
+            encrypted = NOTHING;
             rest = gathered;
             gathered = new Buffer();
         }
-        int length = rest.size;
-        channel.writeAndFlush(Unpooled.wrappedBuffer(rest.bytes, 0, length)).addListener(write -> {
-            if (!write.isSuccess()) {
+        // A listener may flush again, so both parts are with Netty before either has one.
+        Optional<ChannelFuture> first =
+                tls.filter(direct -> record.length > 0).map(direct -> direct.writeRest(Unpooled.wrappedBuffer(record)));
+        if (rest.size > 0) {
+            track(channel.writeAndFlush(Unpooled.wrappedBuffer(rest.bytes, 0, rest.size)), rest.size);
+        }
+        first.ifPresent(write -> track(write, record.length));
+    }
+
+    private void track(ChannelFuture write, int length) {
+        write.addListener(done -> {
+            if (!done.isSuccess()) {
                 channel.close();
             } else if (sent(length)) {
                 onReady.run();
@@ -112,6 +147,9 @@ final class FrameOutput {
     private synchronized boolean sent(int length) {
         boolean wasFull = !isReady();
         unsentBytes -= length;
+        if (tls.isPresent()) {
+            directBytes = DirectTls.MAX_BYTES;
+        }
         return wasFull && isReady();
     }
 
