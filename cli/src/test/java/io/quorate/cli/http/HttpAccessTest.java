@@ -271,11 +271,30 @@ class HttpAccessTest {
         assertThat(getWithHost("/health", "other.invalid")).startsWith("HTTP/1.1 200");
     }
 
+    @Test
+    void aHostThatAConnectionHasUsedVouchesForNoOtherHostOrOrigin() throws IOException {
+        grant("reader");
+        String start = "GET /api/v1/shards HTTP/1.1\r\nHost: ";
+        String answers = exchange(start + "n1.invalid\r\n\r\n" + start + "other.invalid\r\n\r\n" + start
+                + "other.invalid\r\n\r\n" + start + "n1.invalid\r\nOrigin: https://other.invalid\r\n\r\n" + start
+                + "n1.invalid\r\nConnection: close\r\n\r\n");
+
+        assertThat(Pattern.compile("HTTP/1\\.1 (\\d+)")
+                        .matcher(answers)
+                        .results()
+                        .map(found -> found.group(1)))
+                .containsExactly("200", "403", "403", "403", "200");
+    }
+
     private static String getWithHost(String path, String host) throws IOException {
+        return exchange("GET " + path + " HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n\r\n");
+    }
+
+    private static String exchange(String request) throws IOException {
         int port = server.httpAddress().orElseThrow().getPort();
         try (Socket socket =
                 withCertificate.client().sslContext().getSocketFactory().createSocket("127.0.0.1", port)) {
-            String request = "GET " + path + " HTTP/1.1\r\nConnection: close\r\nHost: " + host + "\r\n\r\n";
+
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }

@@ -9,6 +9,7 @@ import io.quorate.server.http.HttpCall;
 import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.BackPressure;
+import io.quorate.statemachine.client.CallRouting;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
@@ -145,7 +146,7 @@ final class ClusterGateway implements AutoCloseable {
         }
     }
 
-    /** Finds the shard in a request's path. The node calls it with its own certificate, so gRPC's rule for the metadata is applied here. */
+    /** Finds the shard in a request's path. The node calls it with its own role, so gRPC's rule for the metadata is applied here. */
     CompletableFuture<ShardTarget> target(HttpCall call) {
         ShardId id = ApiInput.shard(call);
         if (id.equals(ShardId.METADATA)) {
@@ -252,8 +253,8 @@ final class ClusterGateway implements AutoCloseable {
                     .withCluster(node.cluster())
                     .withOutstanding(CLIENT_REQUESTS, CLIENT_BYTES, BackPressure.REJECT)
                     .withTimeout(KEY_TIMEOUT);
-            QuorateClient next = QuorateClient.create(
-                    node.settings().tls().map(config::withTls).orElse(config));
+            QuorateClient next = CallRouting.client(
+                    node.settings().tls().map(config::withTls).orElse(config), node.clientRouting());
 
             clients.removeIf(QuorateClient::isClosed);
             Executor later = CompletableFuture.delayedExecutor(2 * KEY_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);

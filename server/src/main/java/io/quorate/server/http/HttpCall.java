@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import org.eclipse.jetty.http.HttpHeader;
 import org.eclipse.jetty.io.EndPoint;
 import org.eclipse.jetty.server.Request;
+import org.eclipse.jetty.util.Attributes;
 import org.eclipse.jetty.util.thread.Scheduler;
 
 /** A request that has matched a route. Its methods throw {@link HttpProblem} for bad input. Used by one thread at a time. */
@@ -62,6 +63,11 @@ public final class HttpCall {
 
     HttpRoute route() {
         return route;
+    }
+
+    /** Returns what the requests of one connection share. */
+    Attributes connection() {
+        return request.getConnectionMetaData();
     }
 
     /** Returns the path as it was sent. */

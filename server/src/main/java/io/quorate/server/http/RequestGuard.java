@@ -25,6 +25,10 @@ final class RequestGuard {
     private static final String CHANGES_OFF =
             "HTTP listens beyond the loopback interface, so it makes no changes until the node has an access policy";
 
+    private static final String ACCEPTED_HOST = AcceptedHost.class.getName();
+
+    private record AcceptedHost(String header, boolean proxied) {}
+
     private final InetSocketAddress listen;
     private final Optional<TlsMaterial> tls;
     private final Supplier<AccessControl> access;
@@ -140,16 +144,7 @@ final class RequestGuard {
 
     private void checkHostAndOrigin(HttpCall call) {
         String host = call.header("Host").orElse("").toLowerCase(Locale.ROOT);
-        String name = PORT_AND_BRACKETS.matcher(host).replaceAll("");
-        boolean proxied = furtherHosts.contains(name);
-        if (!proxied && !isOwnName(name)) {
-            throw refusal(
-                    call,
-                    "FOREIGN_HOST",
-                    "the Host '" + host + "' is not this node; use "
-                            + (tls.isPresent() ? "a name in its certificate" : "localhost or a loopback address")
-                            + ", or list it under 'httpHosts'");
-        }
+        boolean proxied = acceptHost(call, host).proxied();
         String own = (tls.isPresent() ? "https://" : "http://") + host;
         String origin = call.header("Origin").orElse(own);
         // A proxy may add TLS in front of a loopback port.
@@ -161,6 +156,26 @@ final class RequestGuard {
         if (!site.equals("none") && !site.equals("same-origin")) {
             throw refusal(call, "FOREIGN_ORIGIN", "a page from another origin may not use the API at " + own);
         }
+    }
+
+    /** A connection keeps its last result, because a name of the certificate takes a read of its files. */
+    private AcceptedHost acceptHost(HttpCall call, String host) {
+        if (call.connection().getAttribute(ACCEPTED_HOST) instanceof AcceptedHost known
+                && known.header().equals(host)) {
+            return known;
+        }
+        String name = PORT_AND_BRACKETS.matcher(host).replaceAll("");
+        AcceptedHost accepted = new AcceptedHost(host, furtherHosts.contains(name));
+        if (!accepted.proxied() && !isOwnName(name)) {
+            throw refusal(
+                    call,
+                    "FOREIGN_HOST",
+                    "the Host '" + host + "' is not this node; use "
+                            + (tls.isPresent() ? "a name in its certificate" : "localhost or a loopback address")
+                            + ", or list it under 'httpHosts'");
+        }
+        call.connection().setAttribute(ACCEPTED_HOST, accepted);
+        return accepted;
     }
 
     /** Looks up no name, because in DNS rebinding a foreign name resolves to this node. */

@@ -310,7 +310,8 @@ public final class QuorateNode implements AutoCloseable {
                 new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()),
                 losses,
                 duties,
-                connector);
+                connector,
+                client::routeOwnNode);
         modules.attach(
                 new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon, duties)));
         modules.attach(new RecoveryOperations(chunks));

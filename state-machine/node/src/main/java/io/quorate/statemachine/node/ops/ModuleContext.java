@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.client.CallRouting;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.Credential;
@@ -43,6 +44,9 @@ public interface ModuleContext {
 
     /** Returns the source of admin clients. {@code NodeModules.admin} builds a {@code ClusterAdmin} on it. */
     AdminConnector connector();
+
+    /** Returns the routing with which a client reaches this node without a socket. The client has the role node there. */
+    CallRouting clientRouting();
 
     /** Returns the node's member of the membership protocol, once it runs one. */
     Optional<MembershipService> membership();

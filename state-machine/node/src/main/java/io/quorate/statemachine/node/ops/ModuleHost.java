@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node.ops;
 
+import io.quorate.statemachine.client.CallRouting;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.Credential;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
@@ -33,6 +34,7 @@ public final class ModuleHost {
     private final LossRecorder losses;
     private final ThreadOwner nodeThreads;
     private final AdminConnector connector;
+    private final CallRouting clientRouting;
     private final List<Attached> modules = new ArrayList<>();
     private final Map<Class<?>, Object> offers = new ConcurrentHashMap<>();
     private Optional<ShardHost> serving = Optional.empty();
@@ -44,7 +46,9 @@ public final class ModuleHost {
             ModuleContext.Settings settings,
             LossRecorder losses,
             ThreadOwner threads,
-            AdminConnector connector) {
+            AdminConnector connector,
+            CallRouting clientRouting) {
+        this.clientRouting = clientRouting;
         this.nodeThreads = threads;
         this.connector = connector;
         this.losses = losses;
@@ -178,6 +182,11 @@ public final class ModuleHost {
         @Override
         public AdminConnector connector() {
             return connector;
+        }
+
+        @Override
+        public CallRouting clientRouting() {
+            return clientRouting;
         }
 
         @Override
