@@ -141,7 +141,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 host.executors(),
                 nodes,
                 settings.sendDelay(),
-                new ElectionTimes(settings.late(), settings.trust(), settings.electionTimeoutMax(), clock),
+                new ElectionTimes(
+                        settings.late(), settings.overdue(), settings.trust(), settings.electionTimeoutMax(), clock),
                 settings.startPatience(),
                 frames.dialer(Delivery.OWN_THREAD));
     }
@@ -231,7 +232,10 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 .setProperties(properties)
                 .setParameters(parameters)
                 .setThreadGroup(divisionThreads)
-                .setStateMachineRegistry(this::stateMachine)
+                .setStateMachineRegistry(id -> {
+                    config.raft().addForGroups(properties);
+                    return stateMachine(id);
+                })
                 .build();
     }
 

@@ -61,6 +61,8 @@ public record RatisSettings(
     /** Nodes of earlier releases have this as their default election timeout, so heartbeats must not become rarer. */
     private static final Duration DEFAULT_PACE = Duration.ofMillis(150);
 
+    private static final Duration DEFAULT_OVERDUE = Duration.ofMillis(400);
+
     public RatisSettings {
         if (electionTimeoutMin.toMillis() < 50 || electionTimeoutMax.compareTo(electionTimeoutMin) <= 0) {
             throw new IllegalArgumentException("election timeout of " + electionTimeoutMin + " to " + electionTimeoutMax
@@ -171,6 +173,11 @@ public record RatisSettings(
         return hasDefaultTimeouts() ? DEFAULT_PACE.multipliedBy(2) : electionTimeoutMax;
     }
 
+    /** Returns the silence after which a follower asks its leader whether it still leads: two periods of the shared heartbeats. */
+    Duration overdue() {
+        return hasDefaultTimeouts() ? DEFAULT_OVERDUE : electionTimeoutMax;
+    }
+
     boolean hasDefaultTimeouts() {
         return electionTimeoutMin.equals(DEFAULT_TIMEOUT_MIN) && electionTimeoutMax.equals(DEFAULT_TIMEOUT_MAX);
     }
@@ -246,9 +253,7 @@ public record RatisSettings(
         p.set("raft.server.storage.dir", storage.toString());
         p.set("raft.server.rpc.timeout.min", electionTimeoutMin.toMillis() + "ms");
         p.set("raft.server.rpc.timeout.max", electionTimeoutMax.toMillis() + "ms");
-        if (hasDefaultTimeouts()) { // A follower that wakes this late was paused, and does not campaign in that round.
-            p.set("raft.server.sleep.deviation.threshold", "100ms");
-        }
+
         p.set("raft.server.rpc.first-election.timeout.min", Math.min(2000, pace().toMillis()) + "ms");
         p.set("raft.server.rpc.first-election.timeout.max", Math.min(3000, late().toMillis()) + "ms");
         // A leader would step down after a pause of this length. PauseAwareTimeouts restores the other meaning of the
@@ -285,6 +290,14 @@ public record RatisSettings(
         p.set("raft.grpc.server.leader.outstanding.appends.max", "16");
         p.set("raft.grpc.flow.control.window", "4MB");
         return p;
+    }
+
+    /** Adds what only groups may read. The server would take it as the period of its pause monitor, which only logs. */
+    void addForGroups(RaftProperties properties) {
+        if (hasDefaultTimeouts()) {
+            // A follower that wakes this late was paused, and does not campaign in that round.
+            properties.set("raft.server.sleep.deviation.threshold", "100ms");
+        }
     }
 
     private RatisSettings with(

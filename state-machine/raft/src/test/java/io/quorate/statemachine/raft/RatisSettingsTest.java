@@ -30,6 +30,18 @@ class RatisSettingsTest {
     }
 
     @Test
+    void onlyGroupsGetTheShortThresholdForPauses() {
+        RaftProperties properties = LAN.toProperties(Path.of("raft"));
+        assertThat(RaftServerConfigKeys.sleepDeviationThreshold(properties))
+                .isEqualTo(RaftServerConfigKeys.SLEEP_DEVIATION_THRESHOLD_DEFAULT);
+
+        LAN.addForGroups(properties);
+
+        assertThat(RaftServerConfigKeys.sleepDeviationThreshold(properties).toLong(TimeUnit.MILLISECONDS))
+                .isEqualTo(100);
+    }
+
+    @Test
     void noPauseOfTheProcessClosesTheServerForGood() {
         assertThat(RaftServerConfigKeys.closeThreshold(LAN.toProperties(Path.of("raft")))
                         .toLong(TimeUnit.DAYS))

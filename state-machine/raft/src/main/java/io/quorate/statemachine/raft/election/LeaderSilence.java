@@ -39,7 +39,7 @@ public final class LeaderSilence {
             return Verdict.NOTHING_NEW;
         }
         long silence = silenceMillis.getAsLong();
-        long late = times.late().toMillis();
+        long late = times.overdue().toMillis();
         long left = times.longestMillis() - silence;
         long untilLate = silence < late ? late - silence : late;
         dueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(left > 0 ? Math.min(left, untilLate) : late);

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * <p>If many followers have work at once, their senders wait for a processor, and elections would only add to the load. The message then
  * also covers those that are overdue, for up to 30 s. A single sender that hangs gets no such cover.
  *
- * <p>Nodes of earlier releases may time out after 150 ms. The period therefore doubles only while this node and the nodes of all its
+ * <p>Nodes of earlier releases may time out after 150 ms. The period is therefore longer only while this node and the nodes of all its
  * followers have the default timeouts, which they say in each answer.
  *
  * <p>{@link #look} belongs to one thread; all else may be called by any.
@@ -33,6 +33,7 @@ public final class SharedHeartbeats {
     private static final Logger log = LoggerFactory.getLogger(SharedHeartbeats.class);
 
     private static final int FEW_FOLLOWERS = 32;
+    private static final int RELAXED_PERIODS = 4;
     private static final int FEW_BUSY_FOLLOWERS = 8;
     private static final long COVER_MILLIS = 30_000;
     private static final long SPACING_MILLIS_PER_FOLLOWER = 50;
@@ -105,7 +106,7 @@ public final class SharedHeartbeats {
 
     /** Returns the silence after which a follower is sent a heartbeat of its own. */
     public long dueMillis() {
-        return relaxed ? 2 * dueMillis : dueMillis;
+        return relaxed ? (RELAXED_PERIODS + 1) * periodMillis : dueMillis;
     }
 
     /** Returns the least time between two heartbeats of a follower's own sender. Repeating them would add to the load that delays the answers. */
@@ -124,7 +125,7 @@ public final class SharedHeartbeats {
 
     /** Between two calls of {@link #look}. */
     public long periodMillis() {
-        return relaxed ? 2 * periodMillis : periodMillis;
+        return relaxed ? RELAXED_PERIODS * periodMillis : periodMillis;
     }
 
     /** From now on it is spoken for while it is quiet. */

@@ -16,7 +16,12 @@ class LeaderSilenceTest {
     private final List<Long> late = new ArrayList<>();
     private final RunningClock clock = new RunningClock(() -> now, 10, 2_000);
     private final LeaderSilence silence = new LeaderSilence(
-            new ElectionTimes(Duration.ofMillis(300), Duration.ofMillis(1_350), Duration.ofSeconds(2), clock),
+            new ElectionTimes(
+                    Duration.ofMillis(200),
+                    Duration.ofMillis(300),
+                    Duration.ofMillis(1_350),
+                    Duration.ofSeconds(2),
+                    clock),
             () -> now - heardAt,
             0);
 

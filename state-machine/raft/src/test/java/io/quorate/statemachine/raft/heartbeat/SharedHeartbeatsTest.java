@@ -183,8 +183,8 @@ class SharedHeartbeatsTest {
         assertThat(patient.periodMillis()).isEqualTo(PERIOD);
         sent.get(0).answer(0, 1);
         patient.look();
-        assertThat(patient.periodMillis()).isEqualTo(2 * PERIOD);
-        assertThat(patient.dueMillis()).isEqualTo(3 * PERIOD);
+        assertThat(patient.periodMillis()).isEqualTo(4 * PERIOD);
+        assertThat(patient.dueMillis()).isEqualTo(5 * PERIOD);
 
         Follower old = new Follower("old", 1);
         patient.add(old);
