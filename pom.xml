@@ -72,6 +72,7 @@
     <!-- Jetty is not managed below, because the tests of archive-s3 need the older Jetty of S3Proxy. -->
     <jetty.version>12.1.15</jetty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <conscrypt.version>2.10.0</conscrypt.version>
     <selenium.version>4.53.0</selenium.version>
     <awssdk.version>2.59.7</awssdk.version>
     <s3proxy.version>2.9.0</s3proxy.version>
@@ -146,6 +147,7 @@
       <dependency><groupId>com.github.luben</groupId><artifactId>zstd-jni</artifactId><version>${zstd.version}</version></dependency>
       <dependency><groupId>at.yawk.lz4</groupId><artifactId>lz4-java</artifactId><version>${lz4.version}</version></dependency>
       <dependency><groupId>org.bouncycastle</groupId><artifactId>bcpkix-jdk18on</artifactId><version>${bouncycastle.version}</version></dependency>
+      <dependency><groupId>org.conscrypt</groupId><artifactId>conscrypt-openjdk-uber</artifactId><version>${conscrypt.version}</version></dependency>
       <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>
       <dependency><groupId>site.ycsb</groupId><artifactId>core</artifactId><version>${ycsb.version}</version></dependency>
 

@@ -57,6 +57,9 @@ public final class NodeDaemon implements AutoCloseable {
     public static NodeDaemon start(DaemonConfig config, ApplicationCatalog applications, Periods periods)
             throws IOException {
         preload();
+        if (config.tls().isPresent() && config.http().isPresent()) {
+            DaemonThreads.unstarted("load-conscrypt", NativeCurves::install).start();
+        }
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
             return new NodeDaemon(config, startServer(config, jars.catalog(), periods), jars);
