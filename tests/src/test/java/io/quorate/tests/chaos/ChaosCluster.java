@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
@@ -50,7 +49,7 @@ final class ChaosCluster implements AutoCloseable {
 
     private final NodeProcesses nodes;
     private final ClusterAdmin admin;
-    private final AdminClient glances = new AdminClient(Optional.empty());
+    private final AdminClient glances = new AdminClient(ChaosTls.FILES);
     /** So many nodes hold data, from the first on. */
     private final int voters;
 
@@ -59,7 +58,7 @@ final class ChaosCluster implements AutoCloseable {
     private ChaosCluster(NodeProcesses nodes, Role third) {
         this.voters = third.holdsData() ? NODES : NODES - 1;
         this.nodes = nodes;
-        this.admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {});
+        this.admin = new ClusterAdmin(nodes.addresses(NODES), ChaosTls.FILES, PATIENCE, line -> {});
     }
 
     /** Starts the nodes and founds the shards. */
@@ -78,7 +77,8 @@ final class ChaosCluster implements AutoCloseable {
     static ChaosCluster start(
             ProcessCluster processes, Role third, String settings, UnaryOperator<JavaProcessSpec> tuning)
             throws IOException, InterruptedException {
-        ChaosCluster cluster = new ChaosCluster(new NodeProcesses(processes, NODES, JVM, settings, tuning), third);
+        ChaosCluster cluster = new ChaosCluster(
+                new NodeProcesses(processes, NODES, JVM, ChaosTls.settings() + settings, tuning), third);
         try {
             cluster.nodes.launchAll(NODES);
             cluster.admin.init(NODES);
@@ -132,8 +132,7 @@ final class ChaosCluster implements AutoCloseable {
     }
 
     QuorateClient client(Duration timeout) {
-        return QuorateClient.create(
-                ClientConfig.of(addresses().toArray(String[]::new)).withTimeout(timeout));
+        return QuorateClient.create(ChaosTls.client(addresses()).withTimeout(timeout));
     }
 
     /** Nodes that say that they lead, those that do not know better included; a node that does not answer at once is passed over. */

@@ -278,7 +278,7 @@ final class Faults {
         ShardId shard = random.nextBoolean() ? ChaosCluster.KV : ChaosCluster.LOG;
         String who = "transfer " + ++faults + ":";
         spans.begin(who, shard + " to " + node);
-        try (ClusterAdmin admin = new ClusterAdmin(cluster.addresses(), Optional.empty(), TRANSFER, line -> {})) {
+        try (ClusterAdmin admin = new ClusterAdmin(cluster.addresses(), ChaosTls.FILES, TRANSFER, line -> {})) {
             admin.transferLeadership(shard, new NodeId("n" + node));
             counts.merge(FaultKind.TRANSFER, 1, Integer::sum);
             note("leadership of " + shard + " handed to " + node);

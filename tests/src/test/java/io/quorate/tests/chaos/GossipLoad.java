@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.local.ReplicaReads;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -69,7 +68,8 @@ final class GossipLoad implements AutoCloseable {
 
     private void connect(String node) {
         String address = cluster.nodes().address(NodeProcesses.number(node));
-        QuorateClient client = QuorateClient.create(ClientConfig.of(address).withTimeout(Duration.ofSeconds(5)));
+        QuorateClient client =
+                QuorateClient.create(ChaosTls.client(List.of(address)).withTimeout(Duration.ofSeconds(5)));
         clients.add(client);
         connections.put(client, node);
         for (int i = 0; i < WRITERS_PER_NODE; i++) {

@@ -7,7 +7,6 @@ import io.quorate.cli.local.LogCheck;
 import io.quorate.cli.local.LogFeed;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
-import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.tests.cluster.SuiteEngine;
@@ -19,7 +18,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -106,14 +104,13 @@ class KillTest {
                         ProcessCluster.open(directory, false),
                         NODES,
                         List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-                        "");
-                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), Optional.empty(), PATIENCE, line -> {})) {
+                        ChaosTls.settings());
+                ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), ChaosTls.FILES, PATIENCE, line -> {})) {
             nodes.launchAll(NODES);
             admin.init(NODES);
             admin.createShard(SHARD, "log", List.of(), NODES, SuiteEngine.consensus());
             try (QuorateClient client =
-                    QuorateClient.create(ClientConfig.of(nodes.addresses(NODES).toArray(String[]::new))
-                            .withTimeout(PATIENCE))) {
+                    QuorateClient.create(ChaosTls.client(nodes.addresses(NODES)).withTimeout(PATIENCE))) {
                 LogFeed feed = new LogFeed(client.shard(SHARD), entries);
                 feed.feedTo(ENTRIES_PER_KILL);
                 int met = 0;

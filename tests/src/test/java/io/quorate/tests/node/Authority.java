@@ -15,21 +15,21 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /** A certificate authority that signs certificates for 127.0.0.1, with the JDK's keytool, as PEM files. */
-final class Authority {
+public final class Authority {
     private static final String PASSWORD = "password";
 
     private final Path directory;
     private final String name;
 
     /** @param name of the authority, unique in the directory */
-    Authority(Path directory, String name) throws IOException, InterruptedException {
+    public Authority(Path directory, String name) throws IOException, InterruptedException {
         this.directory = directory;
         this.name = name;
         keytool("-alias", "ca", "-dname", "CN=" + name, "-ext", "bc:c");
     }
 
     /** A certificate for somebody, and the key. Whoever has these files trusts this authority, and wants others to be trusted by it. */
-    TlsFiles sign(String subject) throws IOException, InterruptedException, GeneralSecurityException {
+    public TlsFiles sign(String subject) throws IOException, InterruptedException, GeneralSecurityException {
         keytool("-alias", subject, "-dname", "CN=" + subject, "-ext", "san=ip:127.0.0.1", "-signer", "ca");
         KeyStore keys = load();
         Certificate[] chain = keys.getCertificateChain(subject);
