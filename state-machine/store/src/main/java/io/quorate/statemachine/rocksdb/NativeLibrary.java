@@ -35,8 +35,7 @@ public final class NativeLibrary {
         } catch (IOException | RuntimeException | LinkageError e) {
             throw new StateStoreException(
                     "RocksDB's native library could not be loaded from " + System.getProperty("java.io.tmpdir")
-                            + ": let -Djava.io.tmpdir or " + GIVEN_DIRECTORY
-                            + " name a directory with 16 MB of room that allows execution",
+                            + ": let -Djava.io.tmpdir name a directory with 16 MB of room that allows execution",
                     e);
         }
         RocksDbVersions.check();
