@@ -17,6 +17,7 @@ import time
 
 SERVERS = (1, 2, 3)
 CLIENT = "10.77.0.254"
+MAX_WAITING = 50_000
 TUNSETIFF = 0x400454CA
 TUN_WITHOUT_HEADER = 0x1001
 
@@ -44,7 +45,7 @@ def add_server(server):
 
 
 def relay(devices, delay, lifeline):
-    """Delivers each IPv4 packet after the delay, until the lifeline is closed."""
+    """Delivers each IPv4 packet after the delay, until the lifeline is closed. A full queue drops packets, as a router does."""
     waiting = collections.deque()
     sources = [lifeline, *devices.values()]
     while True:
@@ -53,7 +54,7 @@ def relay(devices, delay, lifeline):
             if source == lifeline:
                 return
             packet = os.read(source, 65536)
-            if packet[0] >> 4 == 4 and packet[19] in devices:
+            if packet[0] >> 4 == 4 and packet[19] in devices and len(waiting) < MAX_WAITING:
                 waiting.append((time.monotonic() + delay, devices[packet[19]], packet))
         while waiting and waiting[0][0] <= time.monotonic():
             os.write(*waiting.popleft()[1:])
