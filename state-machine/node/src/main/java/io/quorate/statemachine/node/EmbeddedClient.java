@@ -63,14 +63,16 @@ final class EmbeddedClient implements AutoCloseable {
             // Requests wait, because an initial shard may not exist yet, or not have its newest version.
             return List.of(InProcessCall.to(Optional::empty, node::whyNotFormed, loop));
         }
-        return address.equals(config.address()) ? routeOwnNode(address, loop) : List.of(SenderHeader.of(config.node()));
+        return List.of(address.equals(config.address()) ? inProcess(loop) : SenderHeader.of(config.node()));
     }
 
     /** Keeps the calls to this node in the process, and leaves all others to the network. */
     List<ClientInterceptor> routeOwnNode(String address, Executor loop) {
-        return address.equals(config.address())
-                ? List.of(InProcessCall.to(() -> node.host().flatMap(host -> service), node::whyNotFormed, loop))
-                : List.of();
+        return address.equals(config.address()) ? List.of(inProcess(loop)) : List.of();
+    }
+
+    private ClientInterceptor inProcess(Executor loop) {
+        return InProcessCall.to(() -> node.host().flatMap(host -> service), node::whyNotFormed, loop);
     }
 
     @Override

@@ -253,7 +253,6 @@ public record RatisSettings(
         p.set("raft.server.storage.dir", storage.toString());
         p.set("raft.server.rpc.timeout.min", electionTimeoutMin.toMillis() + "ms");
         p.set("raft.server.rpc.timeout.max", electionTimeoutMax.toMillis() + "ms");
-
         p.set("raft.server.rpc.first-election.timeout.min", Math.min(2000, pace().toMillis()) + "ms");
         p.set("raft.server.rpc.first-election.timeout.max", Math.min(3000, late().toMillis()) + "ms");
         // A leader would step down after a pause of this length. PauseAwareTimeouts restores the other meaning of the

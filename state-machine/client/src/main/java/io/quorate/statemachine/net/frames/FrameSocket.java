@@ -77,7 +77,6 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
     FrameSocket(NioSocketChannel channel, Optional<SslHandler> tls, Handshake handshake) {
         this.channel = channel;
         this.handshake = handshake;
-
         this.handshakeTimeout = channel.eventLoop().schedule(this::close, HANDSHAKE_SECONDS, TimeUnit.SECONDS);
         tls.ifPresentOrElse(channel.pipeline()::addLast, () -> channel.config().setAllocator(ReadBuffer.INSTANCE));
         this.output = new FrameOutput(channel, () -> stream.writable());
