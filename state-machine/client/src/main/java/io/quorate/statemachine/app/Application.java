@@ -3,6 +3,7 @@ package io.quorate.statemachine.app;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
@@ -49,6 +50,17 @@ public interface Application {
      * @throws RuntimeException for a bug or for broken data: this replica then stops at this LSN and says so; others go on
      */
     ApplyResult apply(LogEntry entry, StateTransaction transaction);
+
+    /**
+     * Names the keys that {@link #apply} will probably read for a command. A replica fetches those of a whole batch at once, so that apply does
+     * not wait for the disk one key at a time.
+     *
+     * <p>This is only a hint: missing keys, needless keys and exceptions never change a result. The thread that applies calls it ahead of
+     * {@link #apply}, with any bytes, and may skip it. It must be quick, and must have no effect.
+     */
+    default List<Bytes> keysToRead(Bytes command) {
+        return List.of();
+    }
 
     /**
      * Whether an entry with this result took effect. Subscriptions leave out entries that did not. It is not called for a refusal, which
