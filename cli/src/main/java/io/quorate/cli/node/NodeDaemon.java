@@ -1,5 +1,6 @@
 package io.quorate.cli.node;
 
+import io.quorate.cli.ledger.LedgerApplication;
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.plugin.ApplicationJars;
 import io.quorate.failover.Failover;
@@ -62,12 +63,19 @@ public final class NodeDaemon implements AutoCloseable {
         }
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
-            return new NodeDaemon(config, startServer(config, jars.catalog(), periods), jars);
+            return new NodeDaemon(config, startServer(config, withLedger(jars.catalog()), periods), jars);
         } catch (IOException | RuntimeException e) {
             try (jars) {
                 throw e;
             }
         }
+    }
+
+    /** Offers the benchmarks' ledger, so that a cluster can be measured without a restart. */
+    private static ApplicationCatalog withLedger(ApplicationCatalog applications) {
+        return applications.names().contains(LedgerApplication.NAME)
+                ? applications
+                : applications.with(LedgerApplication::new);
     }
 
     /** Begins to unpack RocksDB's native library on another thread. */
