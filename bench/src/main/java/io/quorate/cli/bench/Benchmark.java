@@ -65,7 +65,7 @@ public final class Benchmark {
             String name = contender.system().name();
             ProgressLines lines =
                     new ProgressLines("[" + ++number[0] + "/" + total + "] " + name + " " + round, contender, progress);
-            lines.starting();
+            lines.starting(contender.system().isLocal());
             ContenderRun run = new ContenderRun(options.plan(), lines);
             // The process id keeps two benchmarks in one directory apart.
             String files = "bench-" + name + "-" + round + "-"
@@ -99,6 +99,9 @@ public final class Benchmark {
             descriptions.put(system.name(), system.description());
             settings.put(system.name(), system.settings());
         }
-        return new ReportHeader(Instant.now(), machine(), storage(options.directory()), descriptions, settings);
+        String storage = options.subject().isLocal()
+                ? storage(options.directory())
+                : "this is the client's machine, and the data is on the cluster";
+        return new ReportHeader(Instant.now(), machine(), storage, descriptions, settings);
     }
 }

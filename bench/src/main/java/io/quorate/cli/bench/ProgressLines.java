@@ -23,8 +23,13 @@ final class ProgressLines implements MeasurementObserver {
         this.out = out;
     }
 
-    void starting() {
-        out.accept(run + ": starting servers");
+    void starting(boolean local) {
+        out.accept(run + (local ? ": starting servers" : ": connecting to the cluster"));
+    }
+
+    @Override
+    public void progress(String line) {
+        say("%s", line);
     }
 
     @Override

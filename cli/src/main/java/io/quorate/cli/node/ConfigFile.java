@@ -67,7 +67,7 @@ public final class ConfigFile {
     }
 
     /** The same for a text; {@code file} is what messages name and where relative paths start. */
-    static DaemonConfig parse(Path file, String text) {
+    public static DaemonConfig parse(Path file, String text) {
         Path base = file.toAbsolutePath().normalize().getParent();
         return YamlFile.parse(file.toString(), text, new ConfigFile(base)::config);
     }

@@ -1,6 +1,7 @@
 package io.quorate.cli.plugin;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.WorkloadGenerator;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.ServiceLoader.Provider;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,9 +66,7 @@ public final class ApplicationJars implements Closeable {
     private void add(Path source) throws IOException {
         URLClassLoader loader = open(source);
         try {
-            List<Provider<Application>> providers = ServiceLoader.load(Application.class, loader).stream()
-                    .filter(provider -> provider.type().getClassLoader() == loader)
-                    .toList();
+            List<Provider<Application>> providers = providers(Application.class, source, loader);
             if (providers.isEmpty()) {
                 throw new ApplicationJarException(
                         source,
@@ -74,12 +74,42 @@ public final class ApplicationJars implements Closeable {
                                 + ". If this is a library, put it in one directory with the application's jar, and list that directory");
             }
             for (Provider<Application> provider : providers) {
-                requireOneCopy(source, loader, provider.type());
                 register(source, provider);
             }
         } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
             throw new ApplicationJarException(source, "cannot be loaded: " + explain(e), e);
         }
+    }
+
+    /** Adds the applications of a source, which may have none, and returns the constructor of its only generator. */
+    public Supplier<WorkloadGenerator> addWithGenerator(Path source) throws IOException {
+        URLClassLoader loader = open(source);
+        try {
+            for (Provider<Application> provider : providers(Application.class, source, loader)) {
+                register(source, provider);
+            }
+            List<Provider<WorkloadGenerator>> generators = providers(WorkloadGenerator.class, source, loader);
+            if (generators.size() != 1) {
+                throw new ApplicationJarException(
+                        source,
+                        "provides " + generators.size() + " generators: name exactly one class in META-INF/services/"
+                                + WorkloadGenerator.class.getName());
+            }
+            return () -> construct(generators.get(0));
+        } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
+            throw new ApplicationJarException(source, "cannot be loaded: " + explain(e), e);
+        }
+    }
+
+    private static <T> List<Provider<T>> providers(Class<T> service, Path source, URLClassLoader loader)
+            throws IOException {
+        List<Provider<T>> providers = ServiceLoader.load(service, loader).stream()
+                .filter(provider -> provider.type().getClassLoader() == loader)
+                .toList();
+        for (Provider<T> provider : providers) {
+            requireOneCopy(source, loader, provider.type());
+        }
+        return providers;
     }
 
     private URLClassLoader open(Path source) throws IOException {
@@ -114,7 +144,7 @@ public final class ApplicationJars implements Closeable {
     }
 
     /** A node reports an {@link IllegalArgumentException} as the reason why a shard cannot be opened. */
-    private static Application construct(Provider<Application> provider) {
+    private static <T> T construct(Provider<T> provider) {
         try {
             return provider.get();
         } catch (ServiceConfigurationError e) {
@@ -122,7 +152,8 @@ public final class ApplicationJars implements Closeable {
         }
     }
 
-    private static String explain(Throwable failure) {
+    /** Describes a failure of the code in a user's jar. */
+    public static String explain(Throwable failure) {
         String summary = message(failure).replace(Application.class.getName() + ": ", "");
         Throwable root = failure;
         while (root.getCause() != null) {
@@ -132,7 +163,7 @@ public final class ApplicationJars implements Closeable {
             return "it needs the class " + root.getMessage()
                     + "; put the library in one directory with the jar, and list that directory";
         }
-        return root == failure ? summary : summary + ": " + message(root);
+        return summary.endsWith(message(root)) || root == failure ? summary : summary + ": " + message(root);
     }
 
     private static String message(Throwable failure) {

@@ -32,6 +32,7 @@ public final class ContenderRun {
             throws IOException, InterruptedException {
         try (RunningSystem system = contender.system().start(settings);
                 SystemLoadClock clock = new SystemLoadClock()) {
+            system.fill(observer::progress);
             List<LoadTarget> targets = new ArrayList<>();
             try {
                 for (int i = 0; i < contender.workload().connections(); i++) {
@@ -43,7 +44,9 @@ public final class ContenderRun {
                 if (!plan.practice().isZero()) {
                     practise(contender.workload().practice(), targets, clock);
                 }
-                return measure(contender, round, system, targets, clock);
+                RunResult result = measure(contender, round, system, targets, clock);
+                system.check(observer::progress);
+                return result;
             } finally {
                 targets.forEach(LoadTarget::close);
             }

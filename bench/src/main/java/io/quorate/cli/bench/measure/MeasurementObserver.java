@@ -4,6 +4,9 @@ import java.time.Duration;
 
 /** Told what a measurement does, on the measuring thread, between intervals: be quick. */
 public interface MeasurementObserver {
+    /** The fill or the final check reports its progress. */
+    default void progress(String line) {}
+
     /** The practice begins. */
     default void practiceBegins(int clients, Duration time) {}
 

@@ -3,35 +3,24 @@ package io.quorate.cli.bench.quorate;
 import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.bench.system.RunningSystem;
 import io.quorate.cli.bench.system.SystemUnderTest;
-import io.quorate.cli.local.NodeProcesses;
-import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.cli.bench.workload.GeneratedLoad;
+import io.quorate.statemachine.app.WorkloadGenerator;
+import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.topology.Consensus;
-import io.quorate.topology.ShardId;
-import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Three node processes, and shards {@code bench}, {@code bench-2} ... that apply to the key-value machine. */
+/** Quorate under puts and gets of the key-value machine, or under a generated load. */
 public final class Quorate implements SystemUnderTest {
-    private static final Logger log = LoggerFactory.getLogger(Quorate.class);
     static final int SERVERS = 3;
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
-    /** Shards that are created at a time. */
-    private static final int CREATORS = 16;
 
     private final QuorateSetup setup;
-
     private final Consensus consensus;
+    private final Deployment deployment;
+    private final Optional<GeneratedLoad> load;
 
     /** With Raft. */
     public Quorate(QuorateSetup setup) {
@@ -39,8 +28,19 @@ public final class Quorate implements SystemUnderTest {
     }
 
     public Quorate(QuorateSetup setup, Consensus consensus) {
+        this(setup, consensus, LocalDeployment.DEFAULT, Optional.empty());
+    }
+
+    public Quorate(QuorateSetup setup, Consensus consensus, Deployment deployment, Optional<GeneratedLoad> load) {
         this.setup = setup;
         this.consensus = consensus;
+        this.deployment = deployment;
+        this.load = load;
+    }
+
+    /** Returns the application that a load needs. */
+    public static String application(Optional<GeneratedLoad> load) {
+        return load.map(generated -> generated.generator().application()).orElse(KvApplication.NAME);
     }
 
     @Override
@@ -50,12 +50,15 @@ public final class Quorate implements SystemUnderTest {
 
     @Override
     public String description() {
-        String how = setup.equals(QuorateSetup.DEFAULT) && consensus.equals(Consensus.RAFT)
+        String how = settings().equals(QuorateSetup.DEFAULT.byName())
                 ? "product defaults"
                 : settings().entrySet().stream()
                         .map(setting -> setting.getKey() + " " + setting.getValue())
                         .collect(Collectors.joining(", "));
-        return "Quorate, " + how + ", key-value machine applying to RocksDB, 1,000,000 keys (100,000 for reads)";
+        return "Quorate, " + how
+                + (load.isPresent()
+                        ? ""
+                        : ", key-value machine applying to RocksDB, 1,000,000 keys (100,000 for reads)");
     }
 
     @Override
@@ -70,43 +73,23 @@ public final class Quorate implements SystemUnderTest {
             settings.put("concern", "one");
             settings.put("writers", "spread over all replicas");
         }
+        if (!isLocal()) {
+            settings.remove("preset");
+        }
+        settings.putAll(deployment.settings());
+        load.ifPresent(generated -> settings.putAll(generated.settings()));
         return settings;
     }
 
     @Override
     public RunningSystem start(LaunchSettings settings) throws IOException, InterruptedException {
-        NodeProcesses nodes = settings.nodes(SERVERS, "preset: " + setup.preset() + "\n");
-        try {
-            nodes.launchAll(SERVERS);
-            ClusterAdmin admin = nodes.admin(SERVERS, PATIENCE, log::info);
-            admin.init(SERVERS);
-            createShards(nodes.addresses(SERVERS));
-            return new RunningQuorate(nodes, SERVERS, admin, setup, consensus.isMultiMaster());
-        } catch (IOException | InterruptedException | RuntimeException e) {
-            nodes.close();
-            throw e;
-        }
+        Optional<WorkloadGenerator> generator = load.map(GeneratedLoad::generator);
+        Deployment.Shards shards = deployment.open(settings, setup, consensus, application(load));
+        return new RunningQuorate(shards, setup, consensus.isMultiMaster(), generator);
     }
 
-    /** Several at a time: each waits for its first election. */
-    private void createShards(List<String> addresses) {
-        ExecutorService creators = Executors.newFixedThreadPool(CREATORS);
-        try {
-            CompletableFuture.allOf(setup.shardIds().stream()
-                            .map(shard -> CompletableFuture.runAsync(() -> createShard(addresses, shard), creators))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .join();
-        } finally {
-            creators.shutdownNow();
-        }
-    }
-
-    private void createShard(List<String> addresses, ShardId shard) {
-        try (ClusterAdmin admin = new ClusterAdmin(addresses, Optional.empty(), PATIENCE, log::info)) {
-            admin.typed().createShard(shard, "kv", List.of(), SERVERS, consensus);
-            if (setup.slot()) {
-                admin.typed().changeSlot(shard, SlotCommand.of(SlotCommand.Operation.CREATE, "unread"));
-            }
-        }
+    @Override
+    public boolean isLocal() {
+        return deployment.isLocal();
     }
 }

@@ -3,8 +3,6 @@ package io.quorate.cli.bench.quorate;
 import io.quorate.cli.bench.load.RequestWindow;
 import io.quorate.cli.bench.system.KeyValueTarget;
 import io.quorate.cli.bench.system.LoadTarget;
-import io.quorate.statemachine.client.ClientConfig;
-import io.quorate.statemachine.client.ClientThreads;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
@@ -12,17 +10,16 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.KvResult;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** One client with its connection: appends are puts of changing keys, reads are gets; the key says in which shard. */
 final class QuorateTarget implements LoadTarget {
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     /** Enough that hardly any two writes of a batch meet, few enough that the state soon stops growing. */
     static final long KEYS = 1_000_000;
     /** Written before they are read. */
@@ -32,11 +29,10 @@ final class QuorateTarget implements LoadTarget {
     private final List<ShardClient> shards;
     private final QuorateSetup setup;
 
-    QuorateTarget(List<String> addresses, ClientThreads threads, QuorateSetup setup) {
+    QuorateTarget(QuorateClient client, List<ShardId> ids, QuorateSetup setup) {
         this.setup = setup;
-        this.client = QuorateClient.create(
-                ClientConfig.of(addresses.toArray(String[]::new)).withTimeout(TIMEOUT), threads);
-        this.shards = setup.shardIds().stream().map(client::shard).toList();
+        this.client = client;
+        this.shards = ids.stream().map(client::shard).toList();
     }
 
     @Override
@@ -85,7 +81,7 @@ final class QuorateTarget implements LoadTarget {
     private static void awaitFollowers(ShardClient shard) {
         Bytes any = KvQuery.get(key(0)).encode();
         for (int turn = 0; turn < Quorate.SERVERS; turn++) {
-            shard.query(any, ReadConsistency.LINEARIZABLE, ReadPreference.SECONDARY)
+            shard.query(any, ReadConsistency.LINEARIZABLE, ReadPreference.SECONDARY_PREFERRED)
                     .join();
         }
     }

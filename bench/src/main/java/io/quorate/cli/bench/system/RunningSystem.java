@@ -2,6 +2,7 @@ package io.quorate.cli.bench.system;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** A started system. Closing it kills its processes and, unless told otherwise at the start, removes their files. */
 public interface RunningSystem extends AutoCloseable {
@@ -11,6 +12,12 @@ public interface RunningSystem extends AutoCloseable {
      * @param index distinct for each connection, from 0
      */
     LoadTarget connect(int index);
+
+    /** Creates the state that the load needs. It is called once, before the first connection. */
+    default void fill(Consumer<String> progress) throws InterruptedException {}
+
+    /** Checks the state after the load, and throws if it is wrong. */
+    default void check(Consumer<String> progress) {}
 
     /** Its server processes, in a stable order. */
     List<ServerProcess> servers();

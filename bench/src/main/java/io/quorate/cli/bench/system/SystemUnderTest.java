@@ -16,6 +16,11 @@ public interface SystemUnderTest {
         return Map.of();
     }
 
+    /** Whether the benchmark starts the servers; false for a user's running cluster. */
+    default boolean isLocal() {
+        return true;
+    }
+
     /**
      * Starts the server processes and returns when they have a leader and take load.
      *

@@ -3,7 +3,7 @@ package io.quorate.cli.bench.workload;
 import io.quorate.cli.ledger.LedgerApplication;
 import io.quorate.cli.ledger.LedgerRules;
 import io.quorate.cli.node.SizeText;
-import io.quorate.statemachine.app.CommandGenerator;
+import io.quorate.statemachine.app.WorkloadGenerator;
 import io.quorate.wal.log.Bytes;
 import java.util.Locale;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Transfers between uniformly chosen accounts. Its parameters are {@code size}, of all rows together, and {@code hints}. */
-public final class LedgerGenerator implements CommandGenerator {
+public final class LedgerGenerator implements WorkloadGenerator {
     private static final long DEFAULT_BYTES = 64L << 20;
     private static final long MIN_BYTES = 2L * LedgerRules.ROW_BYTES;
     private static final long MAX_BYTES = 1L << 44;

@@ -8,9 +8,11 @@ import io.quorate.cli.bench.load.OperationKind;
 import io.quorate.cli.bench.load.Workload;
 import io.quorate.cli.bench.measure.MeasurementPlan;
 import io.quorate.cli.bench.measure.SteadyRule;
+import io.quorate.cli.bench.quorate.Deployment;
 import io.quorate.cli.bench.quorate.Quorate;
 import io.quorate.cli.bench.quorate.QuorateSetup;
 import io.quorate.cli.bench.system.SystemUnderTest;
+import io.quorate.cli.bench.workload.GeneratedLoad;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.node.DurationText;
@@ -18,6 +20,7 @@ import io.quorate.cli.node.Preset;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.ReadConsistency;
 import java.io.IOException;
 import java.time.Duration;
@@ -214,16 +217,30 @@ public final class BenchArguments {
     @Mixin
     private BenchNodes nodes;
 
+    @Mixin
+    private BenchWorkload generated;
+
+    @Mixin
+    private BenchDeployment deployment;
+
     /** Measures, prints the result, and returns the exit status. */
     int measure(OperationKind kind, ReadConsistency consistency, ReadPreference preference)
             throws IOException, InterruptedException {
-        Benchmark.Outcome outcome = new Benchmark(options(kind, consistency, preference), output::progress).run();
-        output.print(outcome.text(), outcome.json(), outcome::html);
-        return ExitCode.OK.status();
+        try {
+            Benchmark.Outcome outcome = new Benchmark(options(kind, consistency, preference), output::progress).run();
+            output.print(outcome.text(), outcome.json(), outcome::html);
+            return (deployment.hasLeftovers() ? ExitCode.PARTLY : ExitCode.OK).status();
+        } finally {
+            generated.close();
+        }
     }
 
     public BenchOptions options(OperationKind kind, ReadConsistency consistency, ReadPreference preference) {
         check();
+        checkCombinations();
+        refuse(
+                deployment.replicas() == 1 && preference == ReadPreference.SECONDARY,
+                "--read-from secondary needs more than one replica");
         try {
             QuorateSetup setup = new QuorateSetup(shards, preset, consistency, preference, slot);
             boolean quorate = system.name().equals(BenchSystems.quorate().name());
@@ -232,14 +249,14 @@ public final class BenchArguments {
                     "--shards, --preset, --slot, --consistency and --read-from go with --system quorate");
             List<Consensus> measured = kind == OperationKind.APPEND && !slot ? engines.all() : engines.withLeader();
             refuse(!quorate && !measured.equals(List.of(Consensus.RAFT)), "--consensus goes with --system quorate");
-            Workload workload =
-                    new Workload(kind, mode, clients, outstanding, connections, valueBytes, pack, arrivals());
+            Optional<GeneratedLoad> load = generated.load();
+            int bytes =
+                    load.map(chosen -> Math.max(1, chosen.sampleBytes(kind))).orElse(valueBytes);
+            Workload workload = new Workload(kind, mode, clients, outstanding, connections, bytes, pack, arrivals());
+            List<SystemUnderTest> systems = quorate ? systems(setup, measured, load) : List.of(system);
             return new BenchOptions(
-                    quorate ? new Quorate(setup, measured.get(0)) : system,
-                    measured.stream()
-                            .skip(1)
-                            .<SystemUnderTest>map(engine -> new Quorate(setup, engine))
-                            .toList(),
+                    systems.get(0),
+                    systems.subList(1, systems.size()),
                     workload,
                     baseline ? Optional.of(baselineWorkload(workload)) : Optional.empty(),
                     rounds != null ? rounds : baseline || measured.size() > 1 ? BASELINE_ROUNDS : 1,
@@ -250,6 +267,57 @@ public final class BenchArguments {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), e.getMessage(), e);
         }
+    }
+
+    private List<SystemUnderTest> systems(QuorateSetup setup, List<Consensus> measured, Optional<GeneratedLoad> load) {
+        refuse(
+                (given("--server") || load.isPresent()) && measured.stream().anyMatch(Consensus::isMultiMaster),
+                "--workload and --server need --consensus raft or paxos");
+        Optional<ShardDescriptor> named = deployment.confirmedShard(Quorate.application(load), output);
+        Deployment where = given("--server") ? deployment.onCluster(named, output) : deployment.local(load);
+        return named.map(shard -> List.of(shard.consensus())).orElse(measured).stream()
+                .<SystemUnderTest>map(engine -> new Quorate(setup, engine, where, load))
+                .toList();
+    }
+
+    /** Refuses each option that would have no effect. */
+    private void checkCombinations() {
+        requireFor("--server", "--shard", "--timeout", "--tls-ca", "--tls-cert", "--tls-key", "--token-file");
+        requireFor("--workload", "--param");
+        exclude(
+                "--server",
+                "--baseline",
+                "--shards",
+                "--slot",
+                "--preset",
+                "--node-setting",
+                "--heap",
+                "--jvm-arg",
+                "--dir",
+                "--keep");
+        exclude("--workload", "--baseline", "--shards", "--value-bytes", "--pack");
+        exclude("--shard", "--replicas", "--consensus", "--coding");
+        exclude("--replicas", "--baseline");
+        boolean quorate = system.name().equals(BenchSystems.quorate().name());
+        for (String option : List.of("--server", "--workload", "--replicas", "--node-setting")) {
+            refuse(!quorate && given(option), option + " goes with --system quorate");
+        }
+    }
+
+    private void requireFor(String required, String... options) {
+        for (String option : options) {
+            refuse(given(option) && !given(required), option + " needs " + required + " on the command line");
+        }
+    }
+
+    private void exclude(String option, String... others) {
+        for (String other : others) {
+            refuse(given(option) && given(other), other + " cannot be combined with " + option);
+        }
+    }
+
+    private boolean given(String option) {
+        return spec.commandLine().getParseResult().hasMatchedOption(option);
     }
 
     /** What options say together; each by itself was checked before. */

@@ -14,7 +14,7 @@ import picocli.CommandLine.Mixin;
 @Command(
         name = "bench",
         description = {
-            "Runs benchmarks on servers that it starts and stops on this machine.",
+            "Runs benchmarks on servers that it starts and stops on this machine; append and read can also load a running cluster.",
             "",
             "Each run warms up until throughput is steady and the just-in-time compilers are done (and says so when it never"
                     + " was), then measures. With --baseline bare Ratis runs under the same load in turn, so that ratios hold on a"
@@ -46,19 +46,28 @@ import picocli.CommandLine.Mixin;
             BenchWalCommand.class
         })
 public final class BenchCommand extends CommandGroup {
+    private static final String ON_A_CLUSTER =
+            "With --workload, it fills a shard, measures that application, and checks its state. With --server, it loads"
+                    + " that cluster on a scratch shard. Here --server has no default, and QUORATE_SERVER is ignored.";
+
     /** Appends. */
     @Command(
             name = "append",
             description = {
                 "Measures durable appends: acknowledged when a majority has them on disk. On a gossip shard, the writers are spread over the three replicas, and each acknowledges what is on its own disk.",
                 "",
-                "Prints a table; --json prints or writes the same and more as one object, --html as a page with charts."
+                "Prints a table; --json prints or writes the same and more as one object, --html as a page with charts.",
+                "",
+                ON_A_CLUSTER
             },
+            defaultValueProvider = BenchDeployment.IgnoreServerVariable.class,
             sortOptions = false,
             footer = {
                 "  quorate bench append --clients 256 --baseline",
                 "  quorate bench append --clients 256 --consensus raft,paxos",
                 "  quorate bench append --clients 256 --consensus raft,gossip",
+                "  quorate bench append --clients 256 --workload ledger --param size=2GiB",
+                "  quorate bench append --workload shop.jar --server db1:7001",
                 "  quorate bench append --clients 1 --mode blocking",
                 "  quorate bench append --mode open --rate 5000 --clients 1000 --html open.html",
                 "  quorate bench append --clients 256 --connections 256",
@@ -80,14 +89,18 @@ public final class BenchCommand extends CommandGroup {
     @Command(
             name = "read",
             description = {
-                "Writes 100,000 keys, then measures reads of them: by default, linearizable reads on the leader.",
+                "Writes 100,000 keys or the state of --workload, then measures reads: by default, linearizable reads on the leader.",
                 "",
                 "--consistency and --read-from are those of 'quorate kv get': '--read-from secondary' are linearizable reads on"
-                        + " followers. Bare Ratis reads as its leader answers, without a check."
+                        + " followers. Bare Ratis reads as its leader answers, without a check.",
+                "",
+                ON_A_CLUSTER
             },
+            defaultValueProvider = BenchDeployment.IgnoreServerVariable.class,
             sortOptions = false,
             footer = {
                 "  quorate bench read --clients 64 --outstanding 16",
+                "  quorate bench read --workload ledger --replicas 1",
                 "  quorate bench read --clients 64 --mode blocking",
                 "  quorate bench read --clients 64 --read-from secondary",
                 "  quorate bench read --clients 64 --read-from nearest --consistency bounded=2s"

@@ -1,5 +1,6 @@
 package io.quorate.cli.command.bench;
 
+import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.text.TerminalText;
@@ -36,7 +37,7 @@ final class ReportOutput {
 
     /** The files are written even if standard output fails, because a measurement takes long to repeat. */
     void print(String text, String json, Supplier<String> html) throws IOException {
-        boolean printsJson = jsonFile != null && jsonFile.toString().equals(STANDARD_OUTPUT);
+        boolean printsJson = printsJson();
         try {
             Output.line(spec, printsJson ? json : text);
         } finally {
@@ -47,6 +48,14 @@ final class ReportOutput {
                 Files.writeString(htmlFile, html.get());
             }
         }
+    }
+
+    private boolean printsJson() {
+        return jsonFile != null && jsonFile.toString().equals(STANDARD_OUTPUT);
+    }
+
+    Confirmation confirmation() {
+        return Confirmation.of(printsJson());
     }
 
     void progress(String line) {

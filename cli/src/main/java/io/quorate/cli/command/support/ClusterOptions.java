@@ -233,23 +233,33 @@ public final class ClusterOptions {
 
     /** The same with another patience. */
     public QuorateClient client(ShardDescriptor shard, Duration patience) {
+        return QuorateClient.create(clientConfig(shard, patience));
+    }
+
+    /** Returns an admin that is bound to the shard's cluster. The caller closes it. */
+    public ClusterAdmin openAdmin(ShardDescriptor shard, Consumer<String> progress) {
+        return new ClusterAdmin(servers, tls(), token(), timeout(), timeout(), progress).bindTo(shard.cluster());
+    }
+
+    /** Returns the settings of a client that finds the shard. */
+    public ClientConfig clientConfig(ShardDescriptor shard, Duration patience) {
         used = Optional.of(shard.shard());
         Set<String> seeds = new LinkedHashSet<>(servers);
         shard.peers().stream().map(Peer::address).forEach(seeds::add);
-        return client(seeds, Optional.of(shard.cluster()), patience);
+        return clientConfig(seeds, Optional.of(shard.cluster()), patience);
     }
 
     /** One for another cluster, which trusts the same certificates. */
     public QuorateClient clientOf(Collection<String> nodes) {
-        QuorateClient client = client(nodes, boundCluster(nodes), timeout());
+        QuorateClient client = QuorateClient.create(clientConfig(nodes, boundCluster(nodes), timeout()));
         bindings.put(List.copyOf(nodes), client::cluster);
         return client;
     }
 
-    private QuorateClient client(Collection<String> seeds, Optional<ClusterId> cluster, Duration patience) {
+    private ClientConfig clientConfig(Collection<String> seeds, Optional<ClusterId> cluster, Duration patience) {
         ClientConfig config = ClientConfig.of(seeds.toArray(String[]::new)).withTimeout(patience);
         config = cluster.map(config::withCluster).orElse(config);
         config = tls().map(config::withTls).orElse(config);
-        return QuorateClient.create(token().map(config::withToken).orElse(config));
+        return token().map(config::withToken).orElse(config);
     }
 }

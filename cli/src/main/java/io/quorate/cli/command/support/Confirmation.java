@@ -16,7 +16,12 @@ public final class Confirmation {
 
     /** Of the terminal that the command runs at, if it does; with JSON as output nobody is asked. */
     public static Confirmation of(Output output) {
-        Console console = output.json() ? null : System.console();
+        return of(output.json());
+    }
+
+    /** The same for a command without that mixin. */
+    public static Confirmation of(boolean printsJson) {
+        Console console = printsJson ? null : System.console();
         return new Confirmation(
                 Optional.ofNullable(console).map(c -> question -> c.readLine("%s", TerminalText.lines(question))));
     }

@@ -9,12 +9,12 @@ import java.util.stream.Stream;
 
 /**
  * Generates the load with which {@code quorate bench append} and {@code quorate bench read} measure an {@link Application}. A jar names its
- * generator in {@code META-INF/services/io.quorate.statemachine.app.CommandGenerator}.
+ * generator in {@code META-INF/services/io.quorate.statemachine.app.WorkloadGenerator}.
  *
  * <p>Each run constructs a new instance, configures it, fills the shard, measures commands or queries, and checks the state. Network threads
  * call {@link #command} and {@link #query} concurrently, so these must be quick and must not block.
  */
-public interface CommandGenerator {
+public interface WorkloadGenerator {
     /** Returns the {@link Application#name} of the application that takes the commands. */
     String application();
 
@@ -42,7 +42,7 @@ public interface CommandGenerator {
 
     /** Returns the next query of {@code bench read}. */
     default Bytes query(RandomGenerator random) {
-        throw new UnsupportedOperationException("this workload has no queries; implement CommandGenerator.query");
+        throw new UnsupportedOperationException("this workload has no queries; implement WorkloadGenerator.query");
     }
 
     /**
