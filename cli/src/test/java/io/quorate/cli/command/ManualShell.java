@@ -38,7 +38,7 @@ final class ManualShell implements AutoCloseable {
 
     private static final Pattern READ = Pattern.compile("\\./quorate (status|kv scan|standby list)\\b.*");
     private static final Pattern WITHOUT_CLUSTER =
-            Pattern.compile("\\./quorate (certs|backup verify|archive list|archive verify|topology validate) .*");
+            Pattern.compile("\\./quorate (certs|(backup|archive) (list|verify)|topology validate) .*");
 
     private final Path directory;
     private final String documentedDirectory;
