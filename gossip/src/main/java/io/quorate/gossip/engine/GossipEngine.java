@@ -127,7 +127,7 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
         Delivery delivery = Delivery.decode(message);
         GossipGroup group = byName.get(delivery.packet().shard());
         if (group != null) {
-            group.receive(delivery, message.length());
+            group.receive(delivery, delivery.heapBytes(message.length()));
         }
     }
 

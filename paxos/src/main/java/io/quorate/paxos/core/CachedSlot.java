@@ -4,6 +4,9 @@ import java.util.List;
 
 /** A slot that is in memory. */
 final class CachedSlot {
+    /** The heap that a cached or delivered slot takes beyond the weight of its entry. */
+    static final int OBJECT_BYTES = 160;
+
     /** The newest vote. On the leader that coded the value, this is a full copy although the record is a share. */
     Vote vote;
 

@@ -35,6 +35,11 @@ final class Context {
         return memoryScarce ? Math.max(1, settings.windowBytes() / SCARCE_FRACTION) : settings.windowBytes();
     }
 
+    /** Returns what is left of {@link #cacheBytes}. A window is measured by weight, and scarce memory by the heap that is taken. */
+    long cacheRoom(long weight, long heapBytes) {
+        return cacheBytes() - (memoryScarce ? heapBytes : weight);
+    }
+
     void emit(Action action) {
         sink.accept(action);
     }

@@ -46,9 +46,9 @@ final class Delivery {
         return whole;
     }
 
-    /** Returns the weight of the slots that are staged or not yet applied. */
-    long weight() {
-        return weight;
+    /** Returns the heap of the slots that are staged or not yet applied. */
+    long heapBytes() {
+        return weight + (long) (staged.size() + unapplied.size()) * CachedSlot.OBJECT_BYTES;
     }
 
     boolean isHalted() {
@@ -64,7 +64,7 @@ final class Delivery {
         if (halted || suspended) {
             return;
         }
-        while (!loading && next() <= log.stored() && weight < context.cacheBytes()) {
+        while (!loading && next() <= log.stored() && context.cacheRoom(weight, heapBytes()) > 0) {
             if (next() >= log.first()) {
                 CachedSlot slot = log.slot(next());
                 stage(slot.vote, slot.wholeOnDisk);

@@ -253,9 +253,9 @@ public final class PaxosReplica {
         context.memoryScarce = scarce;
     }
 
-    /** Returns the weight of the entries that this replica keeps in memory. One that is both cached and not yet applied counts twice. */
+    /** Returns the heap of the entries that this replica keeps in memory. One that is both cached and not yet applied counts twice. */
     public long heldBytes() {
-        return log.weightInMemory() + learner.delivery.weight();
+        return log.heapBytes() + learner.delivery.heapBytes();
     }
 
     /** Returns the status, the leader and the members. */

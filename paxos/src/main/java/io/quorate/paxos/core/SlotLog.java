@@ -96,8 +96,8 @@ final class SlotLog {
         return committedWeight;
     }
 
-    long weightInMemory() {
-        return weightInMemory;
+    long heapBytes() {
+        return weightInMemory + (last - first + 1) * CachedSlot.OBJECT_BYTES;
     }
 
     CachedSlot slot(long slot) {
@@ -200,7 +200,9 @@ final class SlotLog {
 
     /** Frees the stored slots up to {@code unwanted}, and further ones while memory is over the window. */
     void evict(long unwanted) {
-        while (first <= stored && isDurable(first) && (first <= unwanted || weightInMemory > context.cacheBytes())) {
+        while (first <= stored
+                && isDurable(first)
+                && (first <= unwanted || context.cacheRoom(weightInMemory, heapBytes()) < 0)) {
             dropFirst();
         }
         if (first > last && ring.length > context.settings.maxOpenSlots() + MIN_CAPACITY) {

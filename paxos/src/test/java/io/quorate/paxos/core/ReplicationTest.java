@@ -84,6 +84,14 @@ class ReplicationTest {
     }
 
     @Test
+    void aSmallCachedEntryCountsWithItsObjects() {
+        group.loses = envelope -> envelope.to().equals(third.id());
+        group.commit(numbers(2));
+
+        assertThat(first.replica.heldBytes()).isGreaterThan(2 * 200);
+    }
+
+    @Test
     void aReplicaThatIsShortOfMemoryCachesLessAndStillServesASlowFollower() {
         group.loses = envelope -> envelope.to().equals(third.id());
         group.commit(numbers(20));

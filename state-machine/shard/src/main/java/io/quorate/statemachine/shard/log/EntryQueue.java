@@ -6,13 +6,16 @@ import java.util.List;
 
 /** Applied entries that wait to be written, without a hole between them. Not thread-safe. */
 final class EntryQueue {
+    /** The heap that an entry takes beyond its record. */
+    private static final int OBJECT_BYTES = 200;
+
     private List<LogEntry> entries = new ArrayList<>();
     private long bytes;
 
     void add(List<LogEntry> more) {
         entries.addAll(more);
         for (LogEntry entry : more) {
-            bytes += entry.record().length();
+            bytes += OBJECT_BYTES + entry.record().length();
         }
     }
 
