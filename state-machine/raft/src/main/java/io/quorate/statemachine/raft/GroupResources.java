@@ -24,9 +24,9 @@ record GroupResources(
     }
 
     /** Must be called after the group's log is opened, and before the group starts. */
-    void install(RaftServer.Division division, ElectionTimes times, BooleanSupplier wanted) {
+    void install(RaftServer.Division division, ElectionTimes times, BooleanSupplier wanted, EarlyPurge purge) {
         SharedServerPool.install(division, serverPool);
-        caches.admit(division);
+        caches.admit(division, purge);
         PauseAwareTimeouts.install(division, times::trustMillis, times::longestMillis, crowd, wanted);
         if (crowd.isCrowded()) { // A few write buffers are not worth a mapping.
             buffers.install(division);

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.LogCache;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -13,7 +14,10 @@ import org.apache.ratis.server.RaftServer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps the log caches of all groups of a node within a quarter of the heap. The largest caches are freed first. Thread-safe. */
+/**
+ * Keeps the logs of all groups of a node within a quarter of the heap. Their indexes may take half of that, and their caches get the rest.
+ * The largest are freed first. Thread-safe.
+ */
 final class LogCacheBudget {
     private static final Logger log = LoggerFactory.getLogger(LogCacheBudget.class);
 
@@ -23,7 +27,9 @@ final class LogCacheBudget {
 
     private final long budgetBytes;
     private final Executor threads;
-    private final Set<LogCache> caches = ConcurrentHashMap.newKeySet();
+    private final LogIndexBudget index;
+    private final Map<LogCache, EarlyPurge> purges = new ConcurrentHashMap<>();
+    private final Set<LogCache> caches = purges.keySet();
     private final Set<LogCache> shedding = ConcurrentHashMap.newKeySet();
 
     /** As of the last check, with the groups that were opened since. */
@@ -35,16 +41,17 @@ final class LogCacheBudget {
     /** @param threads may be blocked by a group whose disk hangs, one for each such group */
     LogCacheBudget(long heapBytes, Executor threads) {
         this.budgetBytes = heapBytes / 4;
+        this.index = new LogIndexBudget(budgetBytes / 2 / LogCache.INDEX_BYTES_PER_ENTRY);
         this.threads = threads;
     }
 
     /** Must be called after the group's log is opened, which loads its newest segments, and before the group starts. */
-    synchronized void admit(RaftServer.Division division) {
+    synchronized void admit(RaftServer.Division division, EarlyPurge purge) {
         LogCache cache = new LogCache(division);
-        if (heldBytes.addAndGet(cache.bytes()) > budgetBytes) {
+        if (heldBytes.addAndGet(cache.bytes() + cache.entries() * LogCache.INDEX_BYTES_PER_ENTRY) > budgetBytes) {
             cache.shedBeforeStart();
         }
-        caches.add(cache);
+        purges.put(cache, purge);
         // After a restart, all groups replay a segment at the same time.
         long segmentBytes = Math.max(LEAST_SEGMENT_BYTES, budgetBytes / caches.size());
         caches.forEach(each -> each.limitSegments(segmentBytes));
@@ -57,10 +64,27 @@ final class LogCacheBudget {
         }
         checkedNanos = nowNanos;
         caches.removeIf(LogCache::isClosed);
-        long held = caches.stream().mapToLong(LogCache::bytes).sum();
+        long[] lengths = caches.stream().mapToLong(LogCache::entries).toArray();
+        long entries = Arrays.stream(lengths).sum();
+        // An index that cannot be purged must not take the whole cache away.
+        long held = caches.stream().mapToLong(LogCache::bytes).sum()
+                + Math.min(entries, index.maxEntries()) * LogCache.INDEX_BYTES_PER_ENTRY;
         heldBytes.set(held);
         if (held > budgetBytes) {
             shed(held - budgetBytes * 3 / 4);
+        }
+        closeLongSegments(index.segmentEntries(lengths.length));
+        if (entries > index.maxEntries()) {
+            long kept = index.keptEntries(lengths);
+            purges.forEach((cache, purge) -> purge.begin(cache, kept, index.hasRoomForTransfers(entries)));
+        }
+    }
+
+    private void closeLongSegments(long entries) {
+        for (LogCache cache : caches) {
+            if (cache.openEntries() >= entries && shedding.add(cache)) {
+                threads.execute(() -> shed(cache, () -> cache.closeSegmentAt(entries)));
+            }
         }
     }
 
@@ -76,13 +100,13 @@ final class LogCacheBudget {
             LogCache cache = largestFirst.get(i).getKey();
             left -= largestFirst.get(i).getValue();
             shedding.add(cache);
-            threads.execute(() -> shed(cache));
+            threads.execute(() -> shed(cache, cache::shed));
         }
     }
 
-    private void shed(LogCache cache) {
+    private void shed(LogCache cache, Runnable step) {
         try {
-            cache.shed();
+            step.run();
         } catch (IllegalStateException e) {
             log.warn("a log's cache cannot be freed now; it is tried again", e);
         } finally {

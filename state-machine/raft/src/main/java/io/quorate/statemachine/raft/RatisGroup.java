@@ -84,6 +84,7 @@ final class RatisGroup implements ConsensusGroup {
     private final Succession succession;
     private final WitnessLeader witness;
     private final GroupResources resources;
+    private final EarlyPurge purge;
 
     /** Whether a client has asked for this group since it last learned of a leader. */
     private volatile boolean wanted;
@@ -101,7 +102,7 @@ final class RatisGroup implements ConsensusGroup {
         @Override
         public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
             super.initialize(server, groupId, storage);
-            resources.install(server.getDivision(groupId), node.times(), () -> wanted);
+            resources.install(server.getDivision(groupId), node.times(), () -> wanted, purge);
         }
 
         /**
@@ -188,6 +189,7 @@ final class RatisGroup implements ConsensusGroup {
                 CompletableFuture.delayedExecutor(election.toMillis(), TimeUnit.MILLISECONDS, workers),
                 () -> host.reopen(group));
         this.witness = new WitnessLeader(context, campaign);
+        this.purge = new EarlyPurge(this, driver.state(), () -> host.checkpoint(group), resources.serverPool());
     }
 
     private boolean hasLost(String leader) {
@@ -472,6 +474,7 @@ final class RatisGroup implements ConsensusGroup {
     void adaptDivision() {
         view.open().ifPresent(division -> {
             UpdaterSignal.replace(division);
+            RetryCaches.empty(division);
             candidacy.check(() -> RatisThreads.isElecting(division.getThreadGroup()));
         });
     }

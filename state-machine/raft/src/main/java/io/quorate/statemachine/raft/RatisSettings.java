@@ -22,7 +22,8 @@ import org.apache.ratis.conf.RaftProperties;
  * @param appenderBytes largest Raft entry and largest message to a follower; above the largest batch by {@value #ENTRY_OVERHEAD_BYTES}
  * @param cachedSegmentBytes heap of a shard for recent entries
  * @param keptEntries Raft entries kept behind the last checkpoint, for readers of the log and so that a follower that was away for
- *     a moment needs no snapshot; eight times as many while a follower lacks them
+ *     a moment needs no snapshot; eight times as many while a follower lacks them. Fewer stay if the indexes of all logs
+ *     of the node exceed an eighth of the heap
  * @param keptBytes the same in bytes; whatever is less
  * @param batches limits of the write path
  * @param sendDelay followers behind the fastest majority are sent entries at most once within it, and word of a commit waits for as long

@@ -5,10 +5,20 @@ import java.util.function.LongPredicate;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.raftlog.RaftLogIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
 import org.apache.ratis.util.AutoCloseableLock;
 
 /** The entries that one group's log keeps on the heap. Ratis itself never frees those of the open segment. Thread-safe. */
 public final class LogCache {
+    /** The heap that Ratis' index takes for each entry of the log, whether or not the entry is cached. */
+    public static final int INDEX_BYTES_PER_ENTRY = 320;
+
+    /** The heap that a cached entry takes beyond its serialized size, which is all that Ratis counts. */
+    private static final int OBJECT_BYTES_PER_ENTRY = 288;
+
+    /** A purge leaves this many entries, so that a follower which is a moment behind needs no checkpoint. */
+    private static final int LEAST_KEPT_ENTRIES = 128;
+
     /** A smaller segment is not worth a file of its own. */
     private static final long LEAST_CLOSED_BYTES = 32 << 10;
 
@@ -58,7 +68,7 @@ public final class LogCache {
         SEGMENT_LIMIT.set(log, Math.min(bytes, configuredSegmentBytes));
     }
 
-    /** Returns the size of all cached entries. */
+    /** Returns the heap that all cached entries take. */
     public long bytes() {
         return closedBytes(last -> true) + openBytes();
     }
@@ -78,14 +88,70 @@ public final class LogCache {
     private long closedBytes(LongPredicate byLastIndex) {
         long sum = 0;
         for (Object segment : closed) {
-            sum += byLastIndex.test((long) LAST.invoke(segment)) ? (long) BYTES.invoke(segment) : 0;
+            sum += byLastIndex.test((long) LAST.invoke(segment)) ? heapBytes(segment) : 0;
         }
         return sum;
     }
 
     private long openBytes() {
         Object open = OPEN.get(cache);
-        return open == null ? 0 : (long) BYTES.invoke(open);
+        return open == null ? 0 : heapBytes(open);
+    }
+
+    /** Ratis caches a segment whole or not at all. */
+    private static long heapBytes(Object segment) {
+        long serialized = (long) BYTES.invoke(segment);
+        return serialized == 0 ? 0 : serialized + OBJECT_BYTES_PER_ENTRY * entriesOf(segment);
+    }
+
+    private static long entriesOf(Object segment) {
+        return (long) LAST.invoke(segment) - (long) FIRST.invoke(segment) + 1;
+    }
+
+    /** Returns the number of entries in the log. */
+    public long entries() {
+        return closed.stream().mapToLong(LogCache::entriesOf).sum() + openEntries();
+    }
+
+    /** Returns the number of entries in the open segment. */
+    public long openEntries() {
+        Object open = OPEN.get(cache);
+        return open == null ? 0 : entriesOf(open);
+    }
+
+    /** Returns the end of the last applied segment, up to a limit, that must go for the log to become this short; -1 if none can go. */
+    public long purgeIndex(long keptEntries, long limit) {
+        long left = entries();
+        long index = -1;
+        for (Object segment : closed) {
+            long last = (long) LAST.invoke(segment);
+            if (left <= keptEntries || last > Math.min(limit, applied() - LEAST_KEPT_ENTRIES)) {
+                break;
+            }
+            left -= entriesOf(segment);
+            index = last;
+        }
+        return index;
+    }
+
+    /** Returns the index of the newest durable checkpoint that Ratis knows; -1 if there is none. */
+    public long checkpointIndex() {
+        SnapshotInfo newest = division.getStateMachine().getLatestSnapshot();
+        return newest == null ? -1 : newest.getIndex();
+    }
+
+    /** Deletes the segments up to an applied index, as far as a checkpoint covers them. It blocks while the log's queue is full. */
+    public void purge(long index) {
+        whileOpen(() -> log.purge(Math.min(index, checkpointIndex())));
+    }
+
+    /** Closes the open segment if it has at least this many entries. It blocks while the log's queue is full. */
+    public void closeSegmentAt(long entries) {
+        whileOpen(() -> {
+            if (openEntries() >= entries && applied() >= 0) {
+                closeSegment();
+            }
+        });
     }
 
     private boolean isWorthClosing(long applied) {
@@ -103,12 +169,16 @@ public final class LogCache {
      * a truncation. It blocks while the log's queue is full.
      */
     public void shed() {
+        whileOpen(() -> shedUpTo(applied()));
+    }
+
+    private void whileOpen(Runnable change) {
         // Ratis also closes the open segment when it installs a snapshot, and then holds only the division's lock.
         synchronized (division) {
             AutoCloseableLock lock = log.writeLock();
             try {
                 if (!isClosed()) {
-                    shedUpTo(applied());
+                    change.run();
                 }
             } finally {
                 lock.close();
@@ -124,8 +194,12 @@ public final class LogCache {
             }
         }
         if (isWorthClosing(applied)) {
-            CLOSE_FILE.invoke(worker, OPEN.get(cache));
-            ROLL.invoke(cache, false);
+            closeSegment();
         }
+    }
+
+    private void closeSegment() {
+        CLOSE_FILE.invoke(worker, OPEN.get(cache));
+        ROLL.invoke(cache, false);
     }
 }

@@ -34,7 +34,10 @@ final class ShardCheckpoints {
         return shard.group()
                 .prepareCheckpoint()
                 .thenApplyAsync(prepared -> makeNow(), shard.node().executors().background())
-                .thenCompose(position -> shard.group().compact(timeout).thenApply(nothing -> position.lsn()));
+                .thenCompose(position -> shard.group().compact(timeout).thenApply(nothing -> {
+                    shard.state().lsnIndex().forgetUpTo(shard.group().progress().first() - 1);
+                    return position.lsn();
+                }));
     }
 
     private Position makeNow() {

@@ -169,11 +169,12 @@ public final class LogTailer {
         Reading reading = new Reading(from, applied, wanted, limits, before.get());
         for (long at = before.get().index() + 1; reading.wantsMore(); at++) {
             Optional<ChosenEntry> entry = get(at);
-            if (entry.isEmpty()) { // it went meanwhile
+            Optional<LsnIndex.Placed> placed = index.placed(at);
+            if (entry.isEmpty() || index.hasForgotten(at)) { // it went meanwhile
                 return readKept(from, first(index, applied), wanted, limits);
             }
             if (!entry.get().payload().isEmpty()) {
-                reading.take(entry.get(), index.placed(at), state.numbering());
+                reading.take(entry.get(), placed, state.numbering());
             }
         }
         return Optional.of(new LogSlice(reading.entries, new Lsn(reading.next)));

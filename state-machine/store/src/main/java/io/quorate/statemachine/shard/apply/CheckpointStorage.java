@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
@@ -266,6 +267,11 @@ public final class CheckpointStorage {
                 DurableFiles.deleteTree(old.directory());
             }
         }
+    }
+
+    /** Returns the index of the oldest checkpoint from which another member may still be catching up. */
+    public OptionalLong oldestSentIndex() {
+        return sent().stream().mapToLong(KeptLog.Sent::index).min();
     }
 
     /** Checkpoints that other peers receive, or received so lately that they may still be catching up. */

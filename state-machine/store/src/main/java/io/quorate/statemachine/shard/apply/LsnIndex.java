@@ -37,6 +37,8 @@ public final class LsnIndex {
     /** By consensus index, for batches in which not every record took an LSN, and those of a standby. */
     private final ConcurrentSkipListMap<Long, Placed> irregular = new ConcurrentSkipListMap<>();
 
+    private volatile long forgotten = -1;
+
     private int batches;
     private long bytes;
 
@@ -52,7 +54,8 @@ public final class LsnIndex {
      * @param outcomes of its records
      * @param followed whether the log followed another one before it
      */
-    void applied(Position before, Position after, List<AppendOutcome> outcomes, boolean followed, int batchBytes) {
+    synchronized void applied(
+            Position before, Position after, List<AppendOutcome> outcomes, boolean followed, int batchBytes) {
         long taken = after.lsn().value() - before.lsn().value();
         if (followed || taken != outcomes.size()) {
             irregular.put(after.index(), new Placed(placed(before, outcomes), followed));
@@ -91,12 +94,18 @@ public final class LsnIndex {
         points.put(position.lsn().value(), position);
     }
 
-    /** The log up to an index is gone, or not to be read any more. */
-    void forgetUpTo(long index) {
+    /** The log up to an index is gone, or not to be read any more. Any thread may call this. */
+    public synchronized void forgetUpTo(long index) {
+        forgotten = Math.max(forgotten, index);
         irregular.headMap(index, true).clear();
         while (points.size() > 1 && points.firstEntry().getValue().index() < index) {
             points.pollFirstEntry();
         }
+    }
+
+    /** Returns true if an earlier answer of {@link #placed} for this index cannot be trusted. */
+    public boolean hasForgotten(long index) {
+        return index <= forgotten;
     }
 
     /** The last position noted that lies before an LSN; empty if none is. */

@@ -93,6 +93,8 @@ class LsnIndexTest {
         index.note(new Position(new Lsn(100), 1, 94, 0));
         assertThat(index.first(95)).contains(new Lsn(101));
         index.forgetUpTo(90);
+        assertThat(index.hasForgotten(90)).isTrue();
+        assertThat(index.hasForgotten(91)).isFalse();
         assertThat(index.before(new Lsn(75))).isEqualTo(Optional.empty());
     }
 

@@ -1,0 +1,26 @@
+package io.quorate.statemachine.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class LogIndexBudgetTest {
+    private final LogIndexBudget budget = new LogIndexBudget(100_000);
+
+    @Test
+    void logsWithinTheBudgetKeepEverything() {
+        assertThat(budget.keptEntries(99_000, 1_000)).isGreaterThanOrEqualTo(99_000);
+    }
+
+    @Test
+    void longLogsShareWhatShortOnesLeaveOfHalfTheBudget() {
+        assertThat(budget.keptEntries(70_000, 0, 2_000, 30_000)).isEqualTo(24_000);
+        assertThat(budget.keptEntries(100_001)).isEqualTo(50_000);
+    }
+
+    @Test
+    void transfersMayExceedTheBudgetButNotWithoutBound() {
+        assertThat(budget.hasRoomForTransfers(300_000)).isTrue();
+        assertThat(budget.hasRoomForTransfers(300_001)).isFalse();
+    }
+}

@@ -1,0 +1,86 @@
+package io.quorate.tests.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.raft.compat.LogCache;
+import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.WriteConcern;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.Field;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.UnaryOperator;
+import org.apache.ratis.server.RaftServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One writer sends entries whose objects take much more heap than their bytes. */
+@Tag("integration")
+@RaftOnly("measures Ratis' log")
+class SmallEntriesTest {
+    private static final long MAX_ENTRIES = 600;
+
+    @Test
+    void theLogStaysWithinItsBudgetAndLosesNothing(@TempDir Path directory) throws ReflectiveOperationException {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(1, "s1", Ledger.NAME);
+            HostedShard leader = cluster.leader(shard);
+            Object group = read(leader, "group");
+            RaftServer.Division division = ((RaftView) read(group, "view")).division();
+            LogCache cache = new LogCache(division);
+            shrink(read(read(group, "resources"), "caches"));
+
+            append(leader, 100);
+            assertThat(cache.bytes()).isGreaterThan(100 * 300);
+            append(leader, 300);
+            StripedCluster.patiently("a long segment is closed").until(() -> cache.openEntries() < 256);
+            long last = append(leader, 300);
+
+            StripedCluster.patiently("the log is purged").until(() -> cache.entries() <= MAX_ENTRIES);
+            StripedCluster.patiently("no reply is kept")
+                    .until(() -> division.getRetryCache().getStatistics().size() == 0);
+            cluster.stop("n1");
+            cluster.start("n1");
+            assertThat(append(cluster.leader(shard), 1)).isEqualTo(last + 1);
+        }
+    }
+
+    /** No JVM runs with a heap that is small enough for a short test. */
+    private static void shrink(Object budget) throws ReflectiveOperationException {
+        Field index = field(budget, "index");
+        Constructor<?> constructor = index.getType().getDeclaredConstructor(long.class);
+        constructor.setAccessible(true);
+        index.set(budget, constructor.newInstance(MAX_ENTRIES));
+    }
+
+    private static Object read(Object owner, String name) throws ReflectiveOperationException {
+        return field(owner, name).get(owner);
+    }
+
+    private static Field field(Object owner, String name) throws NoSuchFieldException {
+        Field field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field;
+    }
+
+    private static long append(HostedShard leader, int count) {
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
+        long lsn = 0;
+        for (int i = 0; i < count; i++) {
+            lsn = ((Committed) leader.append(record, WriteConcern.MAJORITY, Duration.ofSeconds(30))
+                            .join())
+                    .lsn()
+                    .value();
+        }
+        return lsn;
+    }
+}
