@@ -88,9 +88,18 @@ class ReleaseUpgradeTest {
 
     @Test
     void anUpgradeFromRelease04CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
+        upgradeAndGoBack("70b7030e");
+    }
+
+    @Test
+    void anUpgradeFromRelease05CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
+        upgradeAndGoBack("3566c99a");
+    }
+
+    private void upgradeAndGoBack(String commit) throws Exception {
         levelNine = Optional.of(new LevelNineExchange(servers, directory));
         goesBack = true;
-        upgradeAllEngines("70b7030e");
+        upgradeAllEngines(commit);
         try (QuorateClient client = QuorateClient.of(servers.split(","))) {
             for (int i = 0; i < MANY_SHARDS; i++) {
                 KvClient shard = KvClient.of(client.shard(new ShardId("many-" + i)));
