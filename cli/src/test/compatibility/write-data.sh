@@ -3,8 +3,8 @@
 #
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 #
-# A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, and any other those
-# of level 10.
+# A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
+# level 10, and any other the formats that release 0.5 added.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -21,7 +21,8 @@ trap 'rm -rf "$work"' EXIT
 set -- WriteData EngineData OperationsData LevelNineData UnfinishedWork Tally
 case $name in
     *-base | a46c7165) main=WriteData applications=Tally ;;
-    *) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
+    70b7030e) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
+    *) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
 esac
 for class; do
     shift

@@ -192,7 +192,7 @@ public final class WriteData {
     }
 
     /** Sealed segments and an open one, with a checkpoint, and without its first segment. */
-    private static void writeSegmentedLog() throws IOException {
+    static void writeSegmentedLog() throws IOException {
         try (SegmentedLog log = openSegmentedLog()) {
             for (int i = 1; i <= 100; i++) {
                 Bytes payload = Bytes.utf8("entry " + i + " " + "x".repeat(i));

@@ -3,6 +3,8 @@ package io.quorate.cli.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -25,6 +27,18 @@ final class Baselines {
                 throw new IOException("no directory in " + DIRECTORY.toAbsolutePath() + " has a file " + name);
             }
             return files;
+        }
+    }
+
+    /** Copies a directory of a release's data to a new directory. */
+    static void unpack(String commit, String source, Path target) throws IOException {
+        try (FileSystem zip = FileSystems.newFileSystem(DIRECTORY.resolve(commit + "/data.zip"));
+                Stream<Path> files = Files.walk(zip.getPath(source))) {
+            for (Path file : files.toList()) {
+                Files.copy(
+                        file,
+                        target.resolve(zip.getPath(source).relativize(file).toString()));
+            }
         }
     }
 

@@ -6,14 +6,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.process.FreePorts;
 import java.io.IOException;
-import java.nio.file.FileSystem;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -76,7 +73,7 @@ class ReleasedBackupsTest {
     @Test
     @Tag("integration")
     void aBackupOfRelease03RestoresOnRaftAndPaxos() throws IOException {
-        unpack("a46c7165", "backups/plain");
+        Baselines.unpack("a46c7165", "backups/plain", directory.resolve("place"));
 
         run("backup restore @/place --only kv-raft,kv-paxos");
 
@@ -86,7 +83,7 @@ class ReleasedBackupsTest {
     }
 
     private void assertRestoresRound(String place, int number, int round) throws IOException {
-        unpack("70b7030e", "copies/" + place);
+        Baselines.unpack("70b7030e", "copies/" + place, directory.resolve("place"));
 
         run("backup restore @/place --number " + number);
 
@@ -110,16 +107,6 @@ class ReleasedBackupsTest {
             keys.put("changed", String.valueOf(round));
         }
         return keys;
-    }
-
-    private void unpack(String commit, String place) throws IOException {
-        try (FileSystem zip = FileSystems.newFileSystem(Baselines.DIRECTORY.resolve(commit + "/data.zip"));
-                Stream<Path> files = Files.walk(zip.getPath(place))) {
-            for (Path file : files.toList()) {
-                String name = zip.getPath(place).relativize(file).toString();
-                Files.copy(file, directory.resolve("place").resolve(name));
-            }
-        }
     }
 
     private Map<String, String> scan(String shard) {

@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * # TITLE      what the following checks show
  * $ COMMAND    must succeed, and its answer must match the JSON on the next line (see {@link JsonMatch})
  * ~ COMMAND    the same, but it is repeated until it does
+ * ? COMMAND    is repeated until one of its findings matches the next line
  * ! COMMAND    must end with the exit status on the next line
  * = FILE FILE  must have the same content
  * + DIRECTORY  holds a segmented log, to which an entry is appended
@@ -50,10 +51,14 @@ class StoredDataTest {
     /** The data of release 0.2, which takes too long as well. */
     private static final Path LEVEL_EIGHT = Baselines.DIRECTORY.resolve("16f9d549/data.zip");
 
+    /** The data of release 0.5. {@link ReleasedLogsTest} reads a part of it in the smoke set. */
+    private static final Path PROTECTION = Baselines.DIRECTORY.resolve("3566c99a/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
-                .filter(zip -> !isBase(zip) && !zip.equals(LEVEL_EIGHT) && !zip.equals(LEVEL_TEN))
+                .filter(zip -> !isBase(zip)
+                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION).contains(zip))
                 .toList();
     }
 
@@ -93,6 +98,12 @@ class StoredDataTest {
         runChecks(LEVEL_TEN);
     }
 
+    @Test
+    @Tag("release")
+    void theDeclarationsNotesAndPinsOfRelease05KeepTheirMeaning() throws IOException {
+        runChecks(PROTECTION);
+    }
+
     private static void runChecks(Path zip) throws IOException {
         Path checks = zip.resolveSibling("checks.txt");
         try (DataFixture fixture = new DataFixture()) {
@@ -107,6 +118,7 @@ class StoredDataTest {
                     case '#' -> title = text;
                     case '$' -> assertAnswer(context, text, lines.next());
                     case '~' -> awaitAnswer(context, text, lines.next());
+                    case '?' -> awaitFinding(context, text, lines.next());
                     case '!' -> assertExit(context, text, Integer.parseInt(lines.next()));
                     case '=' -> assertSameContent(context, text.split(" "));
                     case '+' -> append(path(text));
@@ -144,12 +156,19 @@ class StoredDataTest {
                 .untilAsserted(() -> assertAnswer(context, command, recorded));
     }
 
+    private static void awaitFinding(String context, String command, String recorded) {
+        Recorder.eventually().untilAsserted(() -> assertThat(
+                        CommandReply.of(command, DataFixture.ROOT).json().path("findings"))
+                .as("%s", context)
+                .anySatisfy(finding -> assertMatch(context, recorded, finding)));
+    }
+
     private static void assertSameContent(String context, String[] files) {
         assertThat(path(files[1])).as("%s", context).hasSameBinaryContentAs(path(files[0]));
     }
 
     /** No command writes to a segmented log. */
-    private static void append(Path directory) throws IOException {
+    static void append(Path directory) throws IOException {
         LogIdentity identity = new LogIdentity(new ClusterId(new UUID(1, 2)), new ShardId("journal"), Generation.FIRST);
         LogLimits limits = new LogLimits(4096, Duration.ofDays(1), Duration.ofSeconds(1));
         try (SegmentedLog log = SegmentedLog.open(Directory.onDisk(directory), identity, limits)) {
