@@ -84,10 +84,14 @@ http: 127.0.0.1:7101
 #   format: text           # or json: one object on each line
 
 # Caches and write buffers of all shards together; while the disk is behind, up to 1.7 times as much.
-# memory: 224MiB
+# With auto, 128MiB for writes and a sixteenth of the memory outside the heap for reads.
+# memory: auto
 
-# RocksDB's files bypass the page cache, unless the file system refuses that. With false, they never do.
-# directIo: true
+# Threads for the flushes and compactions of all shards. With auto, one more than there are processors, up to 16.
+# backgroundThreads: auto
+
+# With auto, only checks for damage bypass the page cache. With true, all of RocksDB's files do, and with false, nothing does.
+# directIo: auto
 
 # Appends are refused while less than this is free where the data directory lies, and the node is not ready.
 # diskReserve: 64MiB

@@ -103,8 +103,7 @@ public final class ConfigFile {
         Optional<ListenAddress> probes = root.optional("probes", orUrl(root, address));
         Preset preset = root.optional("preset", Preset::parse).orElse(Preset.LAN);
         List<Path> applications = root.list("applications", this::path);
-        long memory = root.optional("memory", SizeText.within(DaemonConfig.LEAST_MEMORY, DaemonConfig.MOST_MEMORY))
-                .orElse(DaemonConfig.DEFAULT_MEMORY);
+        StoreSettings store = StoreSettings.read(root);
         long reserve = root.optional(
                         "diskReserve", SizeText.within(DaemonConfig.LEAST_RESERVE, DaemonConfig.MOST_RESERVE))
                 .orElse(DaemonConfig.DEFAULT_RESERVE);
@@ -123,7 +122,6 @@ public final class ConfigFile {
         Duration sendDelay = root.optional("sendDelay", DurationText.within(Duration.ZERO, preset.mostSendDelay()))
                 .orElse(preset.sendDelay());
         boolean frames = root.flag("frames", true);
-        boolean directIo = root.flag("directIo", true);
         MembershipPreset membership =
                 root.optional("membership", ConfigFile::membership).orElse(MembershipPreset.LAN);
         MetricsLevel metrics = root.optional("metrics", ConfigFile::metrics).orElse(MetricsLevel.FULL);
@@ -152,7 +150,7 @@ public final class ConfigFile {
                 accessFile,
                 limits,
                 checkpoints,
-                memory,
+                store,
                 reserve,
                 shippingKey,
                 shippingAddresses,
@@ -166,7 +164,6 @@ public final class ConfigFile {
                 drain,
                 sendDelay,
                 frames,
-                directIo,
                 membership,
                 seeds,
                 bootstrap));

@@ -33,7 +33,7 @@ import java.util.Optional;
  * @param accessFile the roles of certificates and tokens; without it, every caller may do everything
  * @param limits of a shard
  * @param checkpoints of a shard
- * @param memoryBytes caches and write buffers of all shards together, 32 MiB to 1 TiB
+ * @param store the settings of RocksDB
  * @param diskReserveBytes appends are refused, and the node is not ready, while its disk has less free; 1 MiB to 1 PiB
  * @param shippingKey of standbys that are reached over HTTP, on both sides
  * @param shippingAddresses the addresses for which a request that is shipped over HTTP must be signed; empty for any
@@ -47,7 +47,6 @@ import java.util.Optional;
  * @param drain for how long a stop may hand over what the node leads, 1 ms to 1 h
  * @param sendDelay as {@link io.quorate.statemachine.raft.RatisSettings#sendDelay}
  * @param frames as {@link io.quorate.statemachine.raft.RatisSettings#frames}
- * @param directIo as {@link io.quorate.statemachine.node.NodeBuilder#directIo}
  * @param membership timings of the membership protocol
  * @param seeds where it looks for the nodes of its cluster, besides their last known addresses
  * @param bootstrap the initial peers and shards, if the cluster forms itself
@@ -67,7 +66,7 @@ public record DaemonConfig(
         Optional<Path> accessFile,
         Limits limits,
         Checkpoints checkpoints,
-        long memoryBytes,
+        StoreSettings store,
         long diskReserveBytes,
         Optional<Path> shippingKey,
         List<String> shippingAddresses,
@@ -81,13 +80,9 @@ public record DaemonConfig(
         Duration drain,
         Duration sendDelay,
         boolean frames,
-        boolean directIo,
         MembershipPreset membership,
         List<String> seeds,
         Optional<BootstrapPlan> bootstrap) {
-    static final long DEFAULT_MEMORY = 224L << 20;
-    static final long LEAST_MEMORY = 32L << 20;
-    static final long MOST_MEMORY = 1L << 40;
     static final long DEFAULT_RESERVE = 64L << 20;
     static final long LEAST_RESERVE = 1L << 20;
     static final long MOST_RESERVE = 1L << 50;
@@ -110,9 +105,6 @@ public record DaemonConfig(
         Objects.requireNonNull(checkpoints, "checkpoints");
         if (!dataDirectory.isAbsolute()) {
             throw new IllegalArgumentException("dataDirectory " + dataDirectory + " is not absolute");
-        }
-        if (memoryBytes < LEAST_MEMORY || memoryBytes > MOST_MEMORY) {
-            throw new IllegalArgumentException("memory of " + memoryBytes + " bytes");
         }
         if (diskReserveBytes < LEAST_RESERVE || diskReserveBytes > MOST_RESERVE) {
             throw new IllegalArgumentException("diskReserve of " + diskReserveBytes + " bytes");

@@ -126,8 +126,7 @@ public final class NodeDaemon implements AutoCloseable {
                         config.node().value(), config.advertise().toString(), config.dataDirectory())
                 .listen(config.listen().toString())
                 .applications(applications)
-                .memory(config.preset().memory(config.memoryBytes()))
-                .directIo(config.directIo())
+                .memory(config.store().budget(config.preset()))
                 .raft(config.preset()
                         .raft(config.limits())
                         .withSendDelay(config.sendDelay())
@@ -144,6 +143,7 @@ public final class NodeDaemon implements AutoCloseable {
                     .forEach(shard -> node.initialShard(shard.name().value(), shard.application(), shard.engine()));
         });
         config.archivePlaces().ifPresent(node::archivePlaces);
+        config.store().directIo().ifPresent(node::directIo);
         config.tls().ifPresent(node::tls);
         config.accessFile().ifPresent(file -> node.access(AccessFile.read(file, config.tls())));
         return node;

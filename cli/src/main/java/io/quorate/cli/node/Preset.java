@@ -3,7 +3,6 @@ package io.quorate.cli.node;
 import io.quorate.cli.setting.Keywords;
 import io.quorate.statemachine.raft.BatchLimits;
 import io.quorate.statemachine.raft.RatisSettings;
-import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.stream.Collectors;
@@ -80,10 +79,8 @@ public enum Preset {
                 limits.queueBytes()));
     }
 
-    /** Divides the memory of a node: a bit more than half of it for writes. */
-    RocksDbMemory memory(long bytes) {
-        long writes = bytes / 7 * 4;
-        return new RocksDbMemory(bytes, writes, Math.min(shardWriteBufferBytes, writes / 4), 2);
+    long shardWriteBufferBytes() {
+        return shardWriteBufferBytes;
     }
 
     /** @throws IllegalArgumentException naming the presets there are */

@@ -2,6 +2,7 @@ package io.quorate.cli.node;
 
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -63,9 +64,11 @@ public final class SettingsInForce {
         put("metrics", config.metrics().name().toLowerCase(Locale.ROOT));
         put("preset", config.preset());
         put("membership", config.membership().name().toLowerCase(Locale.ROOT));
-        put("memory", SizeText.format(config.memoryBytes()));
+        RocksDbMemory budget = config.store().budget(config.preset());
+        put("memory", SizeText.format(budget.totalBytes()));
+        put("backgroundThreads", budget.backgroundThreads());
         put("diskReserve", SizeText.format(config.diskReserveBytes()));
-        put("directIo", config.directIo());
+        put("directIo", config.store().directIo().map(Object::toString).orElse(StoreSettings.AUTO));
         put("frames", config.frames());
         put("sendDelay", DurationText.format(config.sendDelay()));
         put("drain", DurationText.format(config.drain()));

@@ -53,7 +53,11 @@ class NodeCheckTest {
                 .as(run.toString())
                 .contains(directory.resolve("n.yaml") + " is in order");
         assertThat(run.out())
-                .contains("log.level: warn", "memory: 224MiB", "s3.endpoint: https://s3.example.org")
+                .contains(
+                        "log.level: warn",
+                        "diskReserve: 64MiB",
+                        "directIo: auto",
+                        "s3.endpoint: https://s3.example.org")
                 .doesNotContain("secret");
         assertThat(check(NODE + "backupPlaces: ['s3://bucket/team@site']\n").out())
                 .contains("[s3://bucket/team@site]");

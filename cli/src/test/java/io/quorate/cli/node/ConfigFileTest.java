@@ -116,12 +116,12 @@ class ConfigFileTest {
         assertThat(config.http())
                 .hasValueSatisfying(address -> assertThat(address).hasToString("[::1]:7101"));
         assertThat(config.preset()).isEqualTo(Preset.MANY_SHARDS);
-        assertThat(config.memoryBytes()).isEqualTo(1L << 30);
+        assertThat(config.store().memoryBytes()).contains(1L << 30);
         assertThat(config.diskReserveBytes()).isEqualTo(1 << 30);
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
         assertThat(config.sendDelay()).isZero();
         assertThat(config.frames()).isFalse();
-        assertThat(config.directIo()).isFalse();
+        assertThat(config.store().directIo()).contains(false);
         assertThat(config.membership()).isEqualTo(MembershipPreset.WAN);
         assertThat(config.metrics()).isEqualTo(MetricsLevel.LEAN);
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));

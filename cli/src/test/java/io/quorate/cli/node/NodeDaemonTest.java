@@ -272,6 +272,9 @@ class NodeDaemonTest {
                 .contains("quorate_batcher_queued_records{shard=\"orders\",} 0.0")
                 .contains("quorate_rejects_total{reason=\"queue_full\",shard=\"orders\",} 0.0")
                 .contains("quorate_checkpoint_age_seconds{shard=\"orders\",}")
+                .contains("quorate_store_stall_seconds_total{shard=\"orders\",} 0.0")
+                .containsPattern("quorate_store_memory_bytes [1-9]")
+                .containsPattern("quorate_node_apply_seconds_total [0.]*[1-9]")
                 .contains("ratis_log_worker_flush_total{peer=\"" + self + "\",shard=\"orders\",}")
                 .contains("ratis_server_peer_commit_index{follower=\"" + follower + "\",peer=\"" + self
                         + "\",shard=\"orders\",}")

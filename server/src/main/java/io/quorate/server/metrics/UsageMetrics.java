@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -45,6 +46,7 @@ public final class UsageMetrics implements NodeModule {
     private static final long WAIT_MILLIS = 50;
 
     private final Path dataDirectory;
+    private final StoreMetrics stores = new StoreMetrics();
     private final ThreadFactory measurers;
     private final String version = readVersion();
     private final long startNanos = System.nanoTime();
@@ -73,6 +75,7 @@ public final class UsageMetrics implements NodeModule {
 
     @Override
     public void start(ModuleContext node) {
+        stores.watch(node.settings().stores());
         node.addUsageToStatus(() -> new NodeUsage(
                 version, size().map(DataSize::disk), writes(node.shards().all())));
     }
@@ -99,7 +102,9 @@ public final class UsageMetrics implements NodeModule {
                                 List.of(shard.descriptor().shard().value()), bytes));
             }
         });
-        return level == MetricsLevel.LEAN ? List.of(build, total) : List.of(build, total, each);
+        List<MetricFamilySamples> all = new ArrayList<>(stores.collect(shards));
+        all.addAll(level == MetricsLevel.LEAN ? List.of(build, total) : List.of(build, total, each));
+        return all;
     }
 
     private Optional<DataSize> size() {
@@ -149,7 +154,7 @@ public final class UsageMetrics implements NodeModule {
                 TimeUnit.NANOSECONDS.toMicros(nanos));
     }
 
-    private static Metric metric(HostedShard shard, String name) {
+    static Metric metric(HostedShard shard, String name) {
         return shard.metrics()
                 .getMetrics()
                 .get(MetricName.of(name)
@@ -157,7 +162,7 @@ public final class UsageMetrics implements NodeModule {
                         .toString());
     }
 
-    private static long sum(Sampling values) {
+    static long sum(Sampling values) {
         return ((RecentSnapshot) values.getSnapshot()).sum();
     }
 }

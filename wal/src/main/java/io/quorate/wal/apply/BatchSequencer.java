@@ -56,6 +56,7 @@ public final class BatchSequencer {
     private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
     private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
     private boolean inheriting;
+    private Consumer<List<LogEntry>> beforeShipped = entries -> {};
     private long repeatedBytes;
     private long applied;
     /** Invariant: never goes back. */
@@ -240,6 +241,7 @@ public final class BatchSequencer {
         }
         Optional<LogEntry> last = Optional.empty();
         skippedByPrimary = shipped.skipped();
+        beforeShipped.accept(shipped.entries());
         for (LogEntry entry : shipped.entries()) {
             if (entry.lsn().value() > applied) {
                 numbering.set(numbering.get().following(applied(), shipped.steps()));
@@ -255,6 +257,11 @@ public final class BatchSequencer {
         });
         skippedByPrimary = Set.of();
         return new Committed(applied(), ApplyResult.OK);
+    }
+
+    /** Sets who is told of a primary's entries before they are applied. */
+    public void announceShippedTo(Consumer<List<LogEntry>> listener) {
+        beforeShipped = listener;
     }
 
     /** Returns true while the entry that is being applied is {@linkplain ShippedEntries#inherited inherited}. */

@@ -63,6 +63,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                         Code.VOTERS_MISSING,
                         Code.STRIPES_DEGRADED,
                         Code.CHECKPOINT_FAILING,
+                        Code.STORE_STALLED,
                         Code.IDEMPOTENCY_KEYS_FULL,
                         Code.MERGE_FAILING),
                 ""));

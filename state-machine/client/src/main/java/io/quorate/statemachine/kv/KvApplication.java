@@ -49,6 +49,11 @@ public final class KvApplication implements Application {
         throw new AssertionError("unhandled: " + command);
     }
 
+    @Override
+    public List<Bytes> keysToRead(Bytes command) {
+        return KvCommandCodec.conditionKeys(command);
+    }
+
     /** {@link KvResult.Done} is encoded as no bytes; any other result of a command reports a condition that did not hold. */
     @Override
     public boolean tookEffect(ApplyResult result) {

@@ -122,6 +122,22 @@ final class KvCommandCodec {
         });
     }
 
+    /** Returns the keys that a command's conditions read, without decoding its writes. */
+    static List<Bytes> conditionKeys(Bytes bytes) {
+        if (bytes.length() < 2 || bytes.at(1) != TRANSACTION) {
+            return List.of();
+        }
+        return Decoder.decode("key-value command", bytes, in -> {
+            in.version(VERSION).u8();
+            int conditionCount = in.u16();
+            in.u16();
+            List<Bytes> keys =
+                    in.repeat(conditionCount, next -> decodeCondition(next).key());
+            in.rest();
+            return keys;
+        });
+    }
+
     private static Put decodeExpiring(Decoder in, boolean known, Function<Decoder, Bytes> value) {
         if (!known) {
             throw in.unknownKind(EXPIRING_PUT);

@@ -30,7 +30,7 @@ public record StateDigest(Position position, String sha256, long keys) {
             throw new IllegalStateException("this JVM has no SHA-256", e);
         }
         long[] keys = {0};
-        snapshot.view(keyspace).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
+        snapshot.uncachedView(keyspace).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
             add(digest, key);
             add(digest, value);
             keys[0]++;

@@ -8,6 +8,11 @@ public interface StateSnapshot extends AutoCloseable {
 
     StateView view(Keyspace keyspace);
 
+    /** Returns the same view for a reader that passes over the state once. Its scans should not evict what other readers have cached. */
+    default StateView uncachedView(Keyspace keyspace) {
+        return view(keyspace);
+    }
+
     @Override
     void close();
 }

@@ -46,8 +46,8 @@ public final class NodeBuilder {
     private Optional<TlsFiles> tls = Optional.empty();
     private Optional<AccessPolicy> access = Optional.empty();
     private List<String> seeds = List.of();
-    private RocksDbMemory memory = RocksDbMemory.lan();
-    private boolean directIo = true;
+    private Optional<RocksDbMemory> memory = Optional.empty();
+    private Optional<Boolean> directIo = Optional.empty();
     private Optional<StateStoreFactory> stores = Optional.empty();
     private RatisSettings raft = RatisSettings.lan();
     private Duration checkpointInterval = NodeConfig.DEFAULT_CHECKPOINT_INTERVAL;
@@ -162,18 +162,18 @@ public final class NodeBuilder {
                 Optional.of(new BootstrapPlan(initialPeers, initialShards)), interceptor, expectedModules, periods);
     }
 
-    /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#lan}. It has no effect with {@link #stores}. */
+    /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#forMachine}. It has no effect with {@link #stores}. */
     public NodeBuilder memory(RocksDbMemory budget) {
-        this.memory = Objects.requireNonNull(budget, "budget");
+        this.memory = Optional.of(Objects.requireNonNull(budget, "budget"));
         return this;
     }
 
     /**
-     * With false, RocksDB's files go through the page cache. By default they bypass it, unless the file system refuses that. It has no effect
-     * with {@link #stores}.
+     * With true, RocksDB's files bypass the page cache, unless the file system refuses that. With false, they never do. By default, only
+     * checks for damage bypass it. It has no effect with {@link #stores}.
      */
     public NodeBuilder directIo(boolean enabled) {
-        this.directIo = enabled;
+        this.directIo = Optional.of(enabled);
         return this;
     }
 
@@ -283,7 +283,10 @@ public final class NodeBuilder {
         if (stores.isPresent()) {
             return start(stores.get(), () -> {});
         }
-        RocksDbStateStoreFactory rocksDb = new RocksDbStateStoreFactory(memory, directIo);
+        RocksDbMemory budget = memory.orElseGet(RocksDbMemory::forMachine);
+        RocksDbStateStoreFactory rocksDb = directIo.isPresent()
+                ? new RocksDbStateStoreFactory(budget, directIo.get())
+                : new RocksDbStateStoreFactory(budget);
         try {
             return start(rocksDb, rocksDb::close);
         } catch (IOException | RuntimeException e) {

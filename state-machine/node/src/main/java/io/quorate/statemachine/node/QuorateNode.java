@@ -307,7 +307,7 @@ public final class QuorateNode implements AutoCloseable {
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
-                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes()),
+                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes(), config.stores()),
                 losses,
                 duties,
                 connector,

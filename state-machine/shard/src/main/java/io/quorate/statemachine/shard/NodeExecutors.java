@@ -1,11 +1,13 @@
 package io.quorate.statemachine.shard;
 
+import io.quorate.statemachine.rocksdb.ParallelReads;
 import io.quorate.statemachine.shard.batch.SubmissionTurns;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,8 @@ import org.slf4j.LoggerFactory;
  * @param cold reads of log that lies on other nodes, which wait for these
  * @param journals writes of committed entries for replication slots; apply and checkpoints wait for them
  * @param callbacks runs the callbacks of read barriers, which may block; each round of reads gives it one task
+ * @param prefetch reads the keys of a batch ahead of apply, which never waits for a free thread
+ * @param compactions compacts one store at a time after deletions
  * @param threads owns these pools, and hands out all further threads of the host and its engines
  */
 public record NodeExecutors(
@@ -35,6 +39,8 @@ public record NodeExecutors(
         ExecutorService cold,
         ExecutorService journals,
         ExecutorService callbacks,
+        ExecutorService prefetch,
+        ExecutorService compactions,
         ThreadOwner threads)
         implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NodeExecutors.class);
@@ -97,12 +103,20 @@ public record NodeExecutors(
                 cold,
                 journals,
                 threads.cachedPool("read-callback", Stop.INTERRUPT),
+                prefetchPool("prefetch", threads),
+                threads.pool("compaction", 1, Stop.INTERRUPT),
                 threads);
     }
 
     /** Threads of those that one shard may have for its queries: a slow query leaves some to its own shard, and to others. */
     public static int queriesOfAShard() {
         return size() / 2;
+    }
+
+    private static ExecutorService prefetchPool(String name, ThreadOwner threads) {
+        ThreadPoolExecutor pool = threads.pool(name, Math.max(ParallelReads.MAX_READERS, size()), 0, Stop.INTERRUPT);
+        pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
+        return pool;
     }
 
     private static int size() {
@@ -123,6 +137,8 @@ public record NodeExecutors(
                 threads.fixedPool(node + "-cold-reader", COLD_THREADS, Stop.INTERRUPT),
                 threads.fixedPool(node + "-journal", JOURNAL_THREADS, Stop.INTERRUPT),
                 threads.cachedPool(node + "-read-callback", Stop.INTERRUPT),
+                prefetchPool(node + "-prefetch", threads),
+                threads.pool(node + "-compaction", 1, Stop.INTERRUPT),
                 threads);
     }
 

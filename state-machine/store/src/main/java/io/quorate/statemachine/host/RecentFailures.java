@@ -3,6 +3,7 @@ package io.quorate.statemachine.host;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** The failures of a replica that need an operator although it keeps serving. Times are nanoseconds of one monotonic clock. Thread-safe. */
@@ -17,6 +18,16 @@ public final class RecentFailures {
     private OptionalLong keyRejectedNanos = OptionalLong.empty();
     private Optional<String> mergeProblem = Optional.empty();
     private volatile Supplier<Optional<ShardTimes>> times = Optional::empty;
+    private volatile LongPredicate stalled = nowNanos -> false;
+
+    public void watchStalls(LongPredicate source) {
+        stalled = source;
+    }
+
+    /** Returns whether the store has delayed its writes for most of the last half minute. */
+    public boolean isStalled(long nowNanos) {
+        return stalled.test(nowNanos);
+    }
 
     public void watchTimes(Supplier<Optional<ShardTimes>> source) {
         times = source;

@@ -14,6 +14,7 @@ import io.quorate.wal.apply.SystemState;
 import io.quorate.wal.apply.WriterSessions;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
@@ -30,11 +31,13 @@ import io.quorate.wal.stripe.StripedObjects;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Applies committed batches to a store through the user's function. Many batches may be gathered before one {@link #commit}
@@ -69,6 +72,8 @@ public final class ReplicaStateMachine {
     private BatchSequencer sequencer;
     private StateBatch batch;
     private BatchTransaction transaction;
+    private PrefetchedView stored;
+    private Function<List<Bytes>, Map<Bytes, Bytes>> fetch = keys -> Map.of();
     private Position position;
     private Lsn lastSkipped;
     private StoredOutcomes entryOutcomes;
@@ -127,6 +132,8 @@ public final class ReplicaStateMachine {
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         timers = new StoredTimers(store, system);
         sequencer.checkTimersWith(timers::isPending);
+        sequencer.announceShippedTo(entries ->
+                stored.prefetch(entries.stream().map(LogEntry::record).toList(), application, fetch));
         wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
@@ -140,10 +147,9 @@ public final class ReplicaStateMachine {
         gathered.clear();
         journaled.clear();
         batch = new StateBatch();
-        transaction =
-                BatchTransaction.exclusive(store.view(Keyspace.USER), batch, Keyspace.USER, () -> system.versions()
-                        .current()
-                        .applyVersion());
+        stored = new PrefetchedView(store.view(Keyspace.USER));
+        transaction = BatchTransaction.exclusive(
+                stored, batch, Keyspace.USER, () -> system.versions().current().applyVersion());
         timers.begin(batch);
         answers.begin(batch);
         transaction.useTimers(timers);
@@ -155,6 +161,11 @@ public final class ReplicaStateMachine {
     /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */
     public void reportTo(BiConsumer<LogEntry, ApplyResult> observer) {
         results = observer;
+    }
+
+    /** Sets what reads the keys of {@link Application#keysToRead} from the store. It may leave out any of them. */
+    public void prefetchWith(Function<List<Bytes>, Map<Bytes, Bytes>> reader) {
+        fetch = reader;
     }
 
     /** Reports the entries that a new shard inherits, which {@link #reportTo} leaves out. */
@@ -334,6 +345,7 @@ public final class ReplicaStateMachine {
     }
 
     private List<AppendOutcome> apply(Gathered next) {
+        stored.prefetch(next.entries().records(), application, fetch);
         List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyAndReport, this::placed);
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);

@@ -202,7 +202,7 @@ public final class StateCopy {
     public static void cut(StateSnapshot state, Copy copy, int partBytes, Receiver receiver) {
         Cutter cutter = new Cutter(copy, partBytes, receiver);
         for (Keyspace keyspace : Keyspace.values()) {
-            if (!cutter.cut(keyspace, state.view(keyspace))) {
+            if (!cutter.cut(keyspace, state.uncachedView(keyspace))) {
                 return;
             }
         }

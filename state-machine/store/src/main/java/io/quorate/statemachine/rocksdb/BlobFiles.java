@@ -2,6 +2,8 @@ package io.quorate.statemachine.rocksdb;
 
 import java.util.Locale;
 import java.util.Map;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.rocksdb.CompactRangeOptions;
@@ -25,6 +27,7 @@ final class BlobFiles {
             Pattern.compile("blob_file_number: (\\d+) .*?checksum_value: (\\p{XDigit}{8})\\b");
 
     private final RocksDB db;
+    private final Lock collecting = new ReentrantLock();
     private double collectedShare;
 
     BlobFiles(RocksDB db) {
@@ -45,19 +48,29 @@ final class BlobFiles {
     }
 
     /** Collects no file while under a third of the bytes are garbage, and then more and more of the oldest, up to all at two thirds. */
-    synchronized void adjustCollection() throws RocksDBException {
-        double garbage = db.getLongProperty("rocksdb.live-blob-file-garbage-size");
-        collect(Math.max(0, Math.min(1, 3 * garbage / Math.max(1, sizeBytes()) - 1)));
+    void adjustCollection() throws RocksDBException {
+        if (!collecting.tryLock()) {
+            return; // A checkpoint must not wait for a whole compaction, which adjusts it afterwards.
+        }
+        try {
+            double garbage = db.getLongProperty("rocksdb.live-blob-file-garbage-size");
+            collect(Math.max(0, Math.min(1, 3 * garbage / Math.max(1, sizeBytes()) - 1)));
+        } finally {
+            collecting.unlock();
+        }
     }
 
     /** Compacts the whole database, and leaves no garbage in these files. */
-    synchronized void compactAll() throws RocksDBException {
-        try (CompactRangeOptions range = new CompactRangeOptions()) {
+    void compactAll() throws RocksDBException {
+        collecting.lock();
+        try (CompactRangeOptions range = new CompactRangeOptions().setExclusiveManualCompaction(false)) {
             if (sizeBytes() > 0) {
                 collect(1);
                 range.setBottommostLevelCompaction(CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
             }
             db.compactRange(db.getDefaultColumnFamily(), null, null, range);
+        } finally {
+            collecting.unlock();
         }
         adjustCollection();
     }

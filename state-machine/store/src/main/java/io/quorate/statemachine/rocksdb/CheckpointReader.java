@@ -43,7 +43,12 @@ final class CheckpointReader {
     /** As {@link #verify(Path, DirectIo)}, but checks only the sizes of large tables and blob files. RocksDB checks each block or value that it reads. */
     static CheckpointReader skim(Path directory, DirectIo io) {
         CheckpointManifest manifest = readManifest(directory);
-        manifest.files().forEach(file -> verify(directory.resolve(file.name()), file, !isSkimmed(file), io));
+        manifest.files()
+                .forEach(file -> verify(
+                        directory.resolve(file.name()),
+                        file,
+                        !isSkimmed(file),
+                        isImmutable(file.name()) ? io : DirectIo.OFF));
         return new CheckpointReader(directory, manifest);
     }
 

@@ -11,8 +11,11 @@ import org.rocksdb.RateLimiterMode;
  */
 final class CompactionPace implements AutoCloseable {
     private static final long MIN_BYTES_PER_SECOND = 16 << 20;
-    /** The rate hardly rises up to this backlog, and exceeds any disk's speed before one of 32 tables makes RocksDB delay writes. */
+    /** The rate hardly rises up to this backlog, and exceeds any disk's speed at 32 tables, where writes are still hardly delayed. */
     private static final double TABLES_AT_DOUBLE_RATE = 15;
+
+    /** The backlog that a compaction after deletions counts as, which gives it about 50 MiB/s. */
+    static final int AFTER_DELETIONS = 18;
 
     private static final int MAX_DOUBLINGS = 10;
     private static final long REFILL_MICROS = 10_000;

@@ -11,9 +11,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.zip.CRC32C;
 
 /**
- * Reading and writing past the page cache, where the file system can (tmpfs cannot on many kernels). Tables are written once and
- * merged, and read for their checksum where RocksDB has none of them: in the page cache they would only take the place of what is read again, above all of the
- * consensus log, and cost a page of memory for each four KiB, which a virtual machine may have to fetch from its host.
+ * Reading and writing past the page cache, where the file system can (tmpfs cannot on many kernels). A check for damage needs it, because the
+ * page cache can hold an intact copy of a file that is damaged on the disk.
  */
 final class DirectIo {
     /**
@@ -76,15 +75,15 @@ final class DirectIo {
     /** CRC32C of a whole file that nobody changes. */
     int crc32c(Path file) throws IOException {
         // Finding the block size reads the table of mounts, which costs more than reading a small file.
-        return crc32c(file, this != OFF && Files.size(file) > STEP_BYTES ? blockOf(file) : 0);
+        return crc32c(file, this == OFF ? 0 : Files.size(file) > STEP_BYTES ? blockOf(file) : PROBE_BYTES);
     }
 
-    /** Returns 0 if the block size is unknown, as in a container whose table of mounts lacks the file system. */
+    /** Returns the usual size if the block size is unknown, as in a container whose table of mounts lacks the file system. */
     private static long blockOf(Path file) {
         try {
             return Files.getFileStore(file).getBlockSize();
         } catch (UnsupportedOperationException | IOException unknown) {
-            return 0;
+            return PROBE_BYTES;
         }
     }
 

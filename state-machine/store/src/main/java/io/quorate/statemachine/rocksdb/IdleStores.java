@@ -102,7 +102,8 @@ public final class IdleStores {
             store.reader();
             return store;
         } catch (StateStoreException e) {
-            checkpoint.ifPresent(RocksDbStateStoreFactory::verify); // If damage is the cause, this names the file.
+            // If damage is the cause, this names the file.
+            checkpoint.ifPresent(path -> rocks.verify(path, bytes -> {}));
             throw e;
         }
     }

@@ -66,10 +66,23 @@ final class NativeGuard implements RocksDbView.Lease {
      * @throws IllegalStateException if the calling thread is using it, and so would wait for itself
      */
     void close(Runnable free) {
+        close(() -> {}, free);
+    }
+
+    /** @param hurry ends long uses early; it runs when no further use can begin, unless all is freed already */
+    void close(Runnable hurry, Runnable free) {
         if (lock.getReadHoldCount() > 0) {
             throw new IllegalStateException(name + " closed by a thread that is reading it");
         }
         closing = true;
+        lock.readLock().lock();
+        try {
+            if (!freed) {
+                hurry.run();
+            }
+        } finally {
+            lock.readLock().unlock();
+        }
         lock.writeLock().lock();
         try {
             if (!freed) {

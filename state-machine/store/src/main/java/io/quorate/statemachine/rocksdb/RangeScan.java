@@ -32,9 +32,11 @@ final class RangeScan {
     private final TombstoneRuns runs;
     private final Snapshot snapshot;
     private final long sequence;
+    private final boolean fillsCache;
     private Optional<Bytes> lastVisited = Optional.empty();
 
-    RangeScan(StoreDatabase database, Keyspace keyspace, Snapshot snapshot) {
+    RangeScan(StoreDatabase database, Keyspace keyspace, Snapshot snapshot, boolean fillsCache) {
+        this.fillsCache = fillsCache;
         this.db = database.db();
         this.keyspace = keyspace;
         this.runs = database.tombstones(keyspace);
@@ -111,6 +113,7 @@ final class RangeScan {
     private ReadOptions options(Slice bound, int maxDeadEntries) {
         return new ReadOptions()
                 .setSnapshot(snapshot)
+                .setFillCache(fillsCache)
                 .setIterateUpperBound(bound)
                 .setMaxSkippableInternalKeys(maxDeadEntries);
     }

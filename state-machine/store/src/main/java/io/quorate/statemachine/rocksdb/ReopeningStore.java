@@ -6,11 +6,13 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
-import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -21,12 +23,13 @@ import java.util.function.Function;
  * A store whose database is closed while it is not in use. RocksDB keeps no log, so it is flushed first. Every call and every snapshot
  * counts as a user, and the database is suspended only without users. Views stay valid across a suspension. Thread-safe.
  */
-final class ReopeningStore implements StateStore {
+final class ReopeningStore implements ManagedStore {
     private static final long MIN_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long MAX_TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(2);
     private static final int TIMEOUT_GROWTH = 4;
 
     private final IdleStores all;
+    private final StallClock stalls;
     private final BooleanSupplier quiet;
     private final BooleanSupplier backlog;
     private final Consumer<StateStoreException> failed;
@@ -42,8 +45,8 @@ final class ReopeningStore implements StateStore {
     /** Grows each time that a request soon needs the store again, so that a slow, steady load keeps it open. */
     private volatile long timeoutNanos = MIN_TIMEOUT_NANOS;
 
-    // Guarded by this.
-    private Optional<RocksDbStateStore> database;
+    // Changed only under this lock.
+    private volatile Optional<RocksDbStateStore> database;
     private Optional<StateStoreException> ended = Optional.empty();
     private int users;
     private long uses;
@@ -55,6 +58,7 @@ final class ReopeningStore implements StateStore {
             BooleanSupplier backlog,
             Consumer<StateStoreException> failed) {
         this.all = all;
+        this.stalls = first.stalls();
         this.quiet = quiet;
         this.backlog = backlog;
         this.failed = failed;
@@ -216,6 +220,11 @@ final class ReopeningStore implements StateStore {
         }
 
         @Override
+        public StateView uncachedView(Keyspace keyspace) {
+            return snapshot.uncachedView(keyspace);
+        }
+
+        @Override
         public void close() {
             snapshot.close();
             if (closed.compareAndSet(false, true)) {
@@ -245,6 +254,31 @@ final class ReopeningStore implements StateStore {
     @Override
     public void reclaim(long budgetBytes) {
         run(open -> open.reclaim(budgetBytes));
+    }
+
+    @Override
+    public Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers) {
+        return call(open -> open.fetch(keys, readers));
+    }
+
+    @Override
+    public StoreBacklog backlog() {
+        return database.map(RocksDbStateStore::backlog).orElse(StoreBacklog.NONE);
+    }
+
+    @Override
+    public StallClock stalls() {
+        return stalls;
+    }
+
+    @Override
+    public boolean mayBeSparse() {
+        return call(RocksDbStateStore::mayBeSparse);
+    }
+
+    @Override
+    public void compactIfSparse(long budgetBytes) {
+        run(open -> open.compactIfSparse(budgetBytes));
     }
 
     @Override

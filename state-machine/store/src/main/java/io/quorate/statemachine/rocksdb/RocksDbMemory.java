@@ -1,5 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.lang.management.ManagementFactory;
+
 /**
  * Native memory and threads that all stores of a factory share, so that a process stays within its budget whatever the number
  * of shards.
@@ -27,6 +29,39 @@ public record RocksDbMemory(
         }
         if (backgroundThreads < 2) {
             throw new IllegalArgumentException("backgroundThreads " + backgroundThreads + " < 2");
+        }
+    }
+
+    /**
+     * Returns a node's default, which follows the memory and the processors of its machine or container. It is {@link #lan} with a block
+     * cache of at least a sixteenth of the memory outside the heap, and a thread more than there are processors, up to 16. The page cache
+     * holds further blocks in whatever memory is free.
+     */
+    public static RocksDbMemory forMachine() {
+        Runtime runtime = Runtime.getRuntime();
+        return forMachine(machineBytes() - runtime.maxMemory(), runtime.availableProcessors());
+    }
+
+    static RocksDbMemory forMachine(long bytesOutsideHeap, int processors) {
+        RocksDbMemory least = lan();
+        long cacheBytes = (bytesOutsideHeap / 16) >> 20 << 20;
+        return new RocksDbMemory(
+                Math.max(least.totalBytes, least.writeBuffersBytes + cacheBytes),
+                least.writeBuffersBytes,
+                least.shardWriteBufferBytes,
+                Math.min(16, processors + 1));
+    }
+
+    /** Returns the container's limit if there is one, and 0 on a runtime that cannot tell. */
+    private static long machineBytes() {
+        try {
+            return ManagementFactory.getOperatingSystemMXBean()
+                            instanceof com.sun.management.OperatingSystemMXBean system
+                    ? system.getTotalMemorySize()
+                    : 0;
+        } catch (LinkageError | InternalError | RuntimeException unknown) {
+            // The runtime may lack the module jdk.management, and some JDKs fail on unusual control groups.
+            return 0;
         }
     }
 

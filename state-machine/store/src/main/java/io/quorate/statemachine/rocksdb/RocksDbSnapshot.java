@@ -41,8 +41,23 @@ final class RocksDbSnapshot implements StateSnapshot, RocksDbView.Lease {
 
     @Override
     public StateView view(Keyspace keyspace) {
+        return view(keyspace, true);
+    }
+
+    @Override
+    public StateView uncachedView(Keyspace keyspace) {
+        return view(keyspace, false);
+    }
+
+    private StateView view(Keyspace keyspace, boolean fillsCache) {
         return new RocksDbView(
-                database, cause -> store.failed("reading", cause), keyspace, this, options, Optional.of(snapshot));
+                database,
+                cause -> store.failed("reading", cause),
+                keyspace,
+                this,
+                options,
+                Optional.of(snapshot),
+                fillsCache);
     }
 
     @Override

@@ -6,14 +6,17 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateSnapshot;
-import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.DiskErrors;
+import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rocksdb.RocksDBException;
@@ -22,8 +25,12 @@ import org.rocksdb.RocksDBException;
  * A replica's state in a RocksDB that keeps no log of its own. One thread writes; anything else comes from any thread, closing
  * included.
  */
-final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, CompactionPace.Backlog {
+final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder, CompactionPace.Backlog {
     private static final long PACE_EVERY_BYTES = 1 << 20;
+    private static final long MIN_DELAY_NANOS = 1_000_000;
+    private static final long MAX_DELAY_NANOS = 1_000_000_000;
+    /** Less than this is left to RocksDB's ordinary compactions. */
+    private static final long MIN_DEAD_BYTES = 8 << 20;
 
     private final StoreDatabase database;
     private final Path directory;
@@ -38,6 +45,12 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
     /** Owned by the thread that writes. */
     private long bytesSincePaced;
 
+    private final ParallelReads reads;
+    // A reopened store takes these two over before it is used.
+    private StallClock stalls = new StallClock();
+    private DeadBytes dead = new DeadBytes();
+    private volatile StoreBacklog lastBacklog = StoreBacklog.NONE;
+    private volatile boolean compacting;
     private volatile boolean reclaiming;
     private volatile boolean readOnly;
     private final Set<RocksDbSnapshot> snapshots = ConcurrentHashMap.newKeySet();
@@ -63,6 +76,7 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
             Runnable onClosed) {
         this.database = database;
         this.directory = directory;
+        this.reads = new ParallelReads(database);
         this.budget = shared.budget();
         this.pace = shared.pace();
         this.position = position;
@@ -96,8 +110,12 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
 
     Function<Position, RocksDbStateStore> reopener() {
         Consumer<StateStoreException> listener = onDamage;
+        StallClock stallsSoFar = stalls;
+        DeadBytes deadSoFar = dead;
         return reopener.andThen(reopened -> {
             reopened.reportDamageTo(listener);
+            reopened.stalls = stallsSoFar;
+            reopened.dead = deadSoFar;
             return reopened;
         });
     }
@@ -202,17 +220,45 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
         guard.enter();
         try {
             checkNotFailed();
-            database.write(batch, encoded);
+            dead.beforeWrite(batch.changes(Keyspace.USER), database::rowBytes);
+            database.write(batch, encoded, stalls);
             position = newPosition;
-            budget.wrote(encoded.length);
+            budget.wrote(encoded.length, stalls);
             bytesSincePaced += encoded.length;
-            if (bytesSincePaced >= PACE_EVERY_BYTES) {
-                bytesSincePaced = 0;
+            if (bytesSincePaced >= PACE_EVERY_BYTES || lastBacklog.delayNanos(bytesSincePaced) >= MIN_DELAY_NANOS) {
                 pace.update(this);
+                delay(lastBacklog.delayNanos(bytesSincePaced));
+                bytesSincePaced = 0;
             }
         } catch (RocksDBException e) {
             failure = failed("writing to", e);
             throw failure;
+        } finally {
+            guard.exit();
+        }
+    }
+
+    /** A leader has only a few entries in flight, so a slower apply slows its clients. */
+    private void delay(long nanos) {
+        if (nanos > 0) {
+            stalls.setWaiting(true, System.nanoTime());
+            LockSupport.parkNanos(Math.min(nanos, MAX_DELAY_NANOS));
+            stalls.setWaiting(false, System.nanoTime());
+        }
+    }
+
+    @Override
+    public StallClock stalls() {
+        return stalls;
+    }
+
+    @Override
+    public Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers) {
+        guard.enter();
+        try {
+            return reads.fetch(keys, readers);
+        } catch (RocksDBException e) {
+            throw failed("reading", e);
         } finally {
             guard.exit();
         }
@@ -243,14 +289,24 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
 
     @Override
     public int waitingTables() {
+        int tables = backlog().tables() - SharedMemory.MERGED_TABLES;
+        if (reclaiming) {
+            return Integer.MAX_VALUE;
+        }
+        return compacting ? Math.max(CompactionPace.AFTER_DELETIONS, tables) : tables;
+    }
+
+    @Override
+    public StoreBacklog backlog() {
         if (!guard.tryEnter()) {
-            return 0;
+            return StoreBacklog.NONE;
         }
         try {
-            return reclaiming ? Integer.MAX_VALUE : database.levelZeroTables() - SharedMemory.MERGED_TABLES;
+            lastBacklog = database.backlog();
+            return lastBacklog;
         } catch (RocksDBException e) {
             failure = StoreErrors.failed("counting the tables of", directory, e);
-            return 0;
+            return StoreBacklog.NONE;
         } finally {
             guard.exit();
         }
@@ -316,17 +372,53 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
     }
 
     @Override
+    public boolean mayBeSparse() {
+        guard.enter();
+        try {
+            long diskBytes = database.diskBytes();
+            if (dead.lacksHistory() && diskBytes >= MIN_DEAD_BYTES) {
+                dead.raiseTo(database.totals().deadBytes());
+            }
+            long deadBytes = dead.estimate();
+            return deadBytes >= Math.max(MIN_DEAD_BYTES, diskBytes / 4)
+                    && deadBytes >= database.totals().bytes() / 3;
+        } catch (RocksDBException e) {
+            throw failed("asking for the size of", e);
+        } finally {
+            guard.exit();
+        }
+    }
+
+    @Override
+    public void compactIfSparse(long budgetBytes) {
+        compacting = true;
+        try {
+            compact(budgetBytes);
+        } finally {
+            compacting = false;
+        }
+    }
+
+    @Override
     public void reclaim(long budgetBytes) {
+        reclaiming = true;
+        try {
+            compact(budgetBytes);
+        } finally {
+            reclaiming = false;
+        }
+    }
+
+    private void compact(long budgetBytes) {
         guard.enter();
         try {
             checkNotFailed();
-            reclaiming = true;
+            dead.reset();
             pace.update(this);
-            database.reclaim(budgetBytes);
+            database.reclaim(budgetBytes, guard::checkOpen);
         } catch (RocksDBException e) {
             throw failed("compacting", e);
         } finally {
-            reclaiming = false;
             guard.exit();
         }
     }
@@ -334,11 +426,17 @@ final class RocksDbStateStore implements StateStore, WriteBufferBudget.Holder, C
     /** Waits for reads, writes and checkpoints under way; scans end with an exception. A second call does nothing. */
     @Override
     public void close() {
-        guard.close(() -> {
+        guard.close(this::cancelCompaction, () -> {
             budget.remove(this);
             snapshots.forEach(RocksDbSnapshot::release);
             database.close();
             onClosed.run();
         });
+    }
+
+    private void cancelCompaction() {
+        if (compacting) {
+            database.db().cancelAllBackgroundWork(false);
+        }
     }
 }

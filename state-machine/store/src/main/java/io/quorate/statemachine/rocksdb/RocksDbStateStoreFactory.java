@@ -19,6 +19,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.rocksdb.RocksDBException;
@@ -29,6 +30,7 @@ import org.rocksdb.RocksDBException;
  */
 public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCloseable {
     private final SharedMemory shared;
+    private final NativeGuard guard = new NativeGuard("the factory of state stores");
     /** Live directories of the stores that are open. */
     private final Set<Path> inUse = ConcurrentHashMap.newKeySet();
 
@@ -37,14 +39,18 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         return new RocksDbStateStoreFactory(RocksDbMemory.lan());
     }
 
-    /** @param memory that all stores of this factory share */
+    /**
+     * Reads and writes tables through the page cache. Checks for damage bypass it, unless the file system refuses that.
+     *
+     * @param memory that all stores of this factory share
+     */
     public RocksDbStateStoreFactory(RocksDbMemory memory) {
-        this(memory, true);
+        this.shared = new SharedMemory(memory, DirectIo.WHERE_POSSIBLE, false);
     }
 
     /** @param directIo false to read and write all files through the page cache, as happens anyway where a file system refuses direct I/O */
     public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo) {
-        this.shared = new SharedMemory(memory, directIo ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF);
+        this.shared = new SharedMemory(memory, directIo ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF, directIo);
     }
 
     /**
@@ -240,12 +246,35 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      * @throws StateStoreException if anything is missing, damaged or of an unknown version; names the file
      */
     public static Position verify(Path checkpoint) {
-        return CheckpointReader.verify(checkpoint, DirectIo.OFF).manifest().position();
+        return CheckpointReader.verify(checkpoint, DirectIo.WHERE_POSSIBLE)
+                .manifest()
+                .position();
     }
 
     /** Native bytes in use: cached blocks, and memtables. */
     public long usedBytes() {
-        return shared.usedBytes();
+        return whileOpen(shared::usedBytes);
+    }
+
+    /** Returns how many lookups have found their block in the block cache. */
+    public long cacheHits() {
+        return whileOpen(shared.blocks()::hits);
+    }
+
+    /** Returns how many lookups had to read their block from the page cache or the disk, including those of compactions. */
+    public long cacheMisses() {
+        return whileOpen(shared.blocks()::misses);
+    }
+
+    private long whileOpen(LongSupplier figure) {
+        if (!guard.tryEnter()) {
+            return 0;
+        }
+        try {
+            return figure.getAsLong();
+        } finally {
+            guard.exit();
+        }
     }
 
     /** Frees what the stores shared; they must be closed. */
@@ -254,7 +283,7 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
         if (!inUse.isEmpty()) {
             throw new IllegalStateException("stores still open: " + inUse);
         }
-        shared.close();
+        guard.close(shared::close);
     }
 
     @Override

@@ -18,6 +18,7 @@ final class RocksDbView implements StateView {
     private final Lease lease;
     private final ReadOptions options;
     private final Optional<Snapshot> snapshot;
+    private final boolean fillsCache;
 
     /** Keeps what a view reads alive while it reads. */
     interface Lease {
@@ -35,7 +36,7 @@ final class RocksDbView implements StateView {
             Function<RocksDBException, StateStoreException> failures,
             Keyspace keyspace,
             Lease lease) {
-        this(database, failures, keyspace, lease, database.latest(), Optional.empty());
+        this(database, failures, keyspace, lease, database.latest(), Optional.empty(), true);
     }
 
     /** @param options that see the snapshot, if there is one */
@@ -45,7 +46,9 @@ final class RocksDbView implements StateView {
             Keyspace keyspace,
             Lease lease,
             ReadOptions options,
-            Optional<Snapshot> snapshot) {
+            Optional<Snapshot> snapshot,
+            boolean fillsCache) {
+        this.fillsCache = fillsCache;
         this.database = database;
         this.failures = failures;
         this.keyspace = keyspace;
@@ -73,7 +76,7 @@ final class RocksDbView implements StateView {
         try {
             Snapshot read = snapshot.orElseGet(database.db()::getSnapshot);
             try {
-                new RangeScan(database, keyspace, read).run(from, to, (key, value) -> {
+                new RangeScan(database, keyspace, read, fillsCache).run(from, to, (key, value) -> {
                     lease.checkOpen();
                     return visitor.visit(key, value);
                 });

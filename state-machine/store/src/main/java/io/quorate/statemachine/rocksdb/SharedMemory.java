@@ -1,17 +1,16 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Properties;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
 import org.rocksdb.CompressionType;
 import org.rocksdb.ConfigOptions;
 import org.rocksdb.DBOptions;
 import org.rocksdb.Env;
-import org.rocksdb.Filter;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
@@ -26,14 +25,13 @@ import org.rocksdb.WriteBufferManager;
  * written again. Large values go into {@link BlobFiles}.
  */
 final class SharedMemory implements AutoCloseable {
-    private static final double BLOOM_BITS_PER_KEY = 10;
+
     private static final long MEMTABLE_BYTES = 1 << 20;
     /** Part of a memtable that its Bloom filter takes: a read asks each of many memtables. */
     private static final double MEMTABLE_BLOOM_PART = 0.02;
     /** What a shard takes at least: small, because a process holds many shards. */
     private static final long ARENA_BLOCK_BYTES = 64 << 10;
 
-    private static final int BLOCK_BYTES = 8 << 10;
     /** Where tables go through the page cache, it passes them to the disk in such steps: a fsync of the Raft log waits behind them. */
     private static final long WRITTEN_BACK_BYTES = 1 << 20;
 
@@ -74,26 +72,28 @@ final class SharedMemory implements AutoCloseable {
 
     private final RocksDbMemory memory;
     private final DirectIo io;
+    private final boolean directTables;
     private final WriteBufferBudget budget;
-    private final Cache blocks;
+    private final BlockCache blocks;
     /** Holds nothing: what memtables take is charged to it. */
     private final Cache memtables;
 
     private final WriteBufferManager accounting;
-    private final Filter bloom;
+
     private final CompactionPace pace;
     /** Its copies share its cache of large values, which has no setter in Java. */
     private final Options template;
 
-    SharedMemory(RocksDbMemory memory, DirectIo io) {
+    /** @param directTables false if only checks for damage use direct I/O */
+    SharedMemory(RocksDbMemory memory, DirectIo io, boolean directTables) {
         NativeLibrary.load();
         this.io = io;
         this.memory = memory;
         this.pace = new CompactionPace();
         this.template = optionsWithoutSetters(memory.totalBytes() / 8);
-        this.bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
+        this.directTables = directTables;
         this.budget = new WriteBufferBudget(memory.writeBuffersBytes());
-        this.blocks = new LRUCache(memory.totalBytes() - memory.writeBuffersBytes());
+        this.blocks = new BlockCache(memory.totalBytes() - memory.writeBuffersBytes());
         this.memtables = new LRUCache(memory.totalBytes());
         // Its own limit is never reached: the budget flushes long before.
         this.accounting = new WriteBufferManager(4 * memory.totalBytes(), memtables);
@@ -101,6 +101,14 @@ final class SharedMemory implements AutoCloseable {
 
     DirectIo io() {
         return io;
+    }
+
+    boolean bypassesPageCacheIn(Path directory) throws IOException {
+        return directTables && io.worksIn(directory);
+    }
+
+    BlockCache blocks() {
+        return blocks;
     }
 
     CompactionPace pace() {
@@ -123,7 +131,7 @@ final class SharedMemory implements AutoCloseable {
     private Options unpacedOptions(boolean direct) {
         long memtableBytes = Math.min(MEMTABLE_BYTES, memory.shardWriteBufferBytes() / 2);
         int merged = (int) (memory.shardWriteBufferBytes() / memtableBytes);
-        return databaseOptions()
+        return blocks.addTo(databaseOptions())
                 .setUseDirectReads(direct)
                 .setUseDirectIoForFlushAndCompaction(direct)
                 .setWriteBufferSize(memtableBytes)
@@ -133,20 +141,15 @@ final class SharedMemory implements AutoCloseable {
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_PART)
                 .setMemtableWholeKeyFiltering(true)
                 .setLevelZeroFileNumCompactionTrigger(MERGED_TABLES)
-                .setLevelZeroSlowdownWritesTrigger(3 * MERGED_TABLES)
-                .setLevelZeroStopWritesTrigger(4 * MERGED_TABLES)
+                .setLevelZeroSlowdownWritesTrigger(StoreBacklog.STALL_TABLES)
+                .setSoftPendingCompactionBytesLimit(StoreBacklog.STALL_BYTES)
+                .setLevelZeroStopWritesTrigger(StoreBacklog.STALL_TABLES + 2 * MERGED_TABLES)
                 .setCompressionPerLevel(COMPRESSION_BY_LEVEL)
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(BlobFiles.MIN_VALUE_BYTES)
                 .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setMaxBytesForLevelBase(Math.max(LEAST_BASE_BYTES, 2 * MERGED_TABLES * memory.shardWriteBufferBytes()))
-                .setTableFormatConfig(new BlockBasedTableConfig()
-                        .setFormatVersion(RocksDbVersions.TABLE_FORMAT)
-                        .setBlockCache(blocks)
-                        .setCacheIndexAndFilterBlocks(true)
-                        .setPinL0FilterAndIndexBlocksInCache(true)
-                        .setBlockSize(BLOCK_BYTES)
-                        .setFilterPolicy(bloom));
+                .setMaxBytesForLevelBase(
+                        Math.max(LEAST_BASE_BYTES, 2 * MERGED_TABLES * memory.shardWriteBufferBytes()));
     }
 
     /**
@@ -203,7 +206,7 @@ final class SharedMemory implements AutoCloseable {
 
     /** Bytes that stores of this factory hold: blocks in the cache, and memtables. */
     long usedBytes() {
-        return blocks.getUsage() + memtables.getUsage();
+        return blocks.usedBytes() + memtables.getUsage();
     }
 
     @Override
@@ -211,7 +214,6 @@ final class SharedMemory implements AutoCloseable {
         accounting.close();
         memtables.close();
         blocks.close();
-        bloom.close();
         template.close();
         pace.close();
     }

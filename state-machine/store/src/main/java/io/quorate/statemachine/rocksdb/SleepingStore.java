@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -31,7 +33,7 @@ import java.util.function.Supplier;
  * <p>It wakes when the writes no longer fit, or for a checkpoint, and then passes all calls on. Snapshots stay valid across that.
  * Thread-safe. No visitor runs under the lock, so a slow reader never delays the writer.
  */
-final class SleepingStore implements StateStore {
+final class SleepingStore implements ManagedStore {
     static final long MAX_HELD_BYTES = 64 << 10;
 
     private static final int FIRST_PAGE_ROWS = 8;
@@ -222,6 +224,15 @@ final class SleepingStore implements StateStore {
 
         @Override
         public StateView view(Keyspace keyspace) {
+            return view(keyspace, stored -> stored.view(keyspace));
+        }
+
+        @Override
+        public StateView uncachedView(Keyspace keyspace) {
+            return view(keyspace, stored -> stored.uncachedView(keyspace));
+        }
+
+        private StateView view(Keyspace keyspace, Function<StateSnapshot, StateView> scanned) {
             return changes.over(
                     new StateView() {
                         @Override
@@ -232,7 +243,7 @@ final class SleepingStore implements StateStore {
 
                         @Override
                         public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
-                            scanInPages(keyspace, from, to, visitor);
+                            scanInPages(scanned, from, to, visitor);
                         }
                     },
                     keyspace);
@@ -240,19 +251,38 @@ final class SleepingStore implements StateStore {
 
         /** The caller holds the read lock. */
         private Optional<StateView> checkpointed(Keyspace keyspace) {
-            if (released.get()) {
-                throw new StateStoreException("the snapshot is closed");
-            }
+            checkOpen();
             return isAsleep() ? reader().map(rows -> rows.view(keyspace)) : origin.map(rows -> rows.view(keyspace));
         }
 
-        private void scanInPages(Keyspace keyspace, Bytes from, Optional<Bytes> to, StateView.Visitor visitor) {
+        /** The caller holds the read lock. */
+        private void withCheckpoint(Consumer<StateSnapshot> reading) {
+            checkOpen();
+            if (isAsleep()) {
+                reader().ifPresent(rows -> {
+                    try (StateSnapshot stored = rows.snapshot()) {
+                        reading.accept(stored);
+                    }
+                });
+            } else {
+                origin.ifPresent(reading);
+            }
+        }
+
+        private void checkOpen() {
+            if (released.get()) {
+                throw new StateStoreException("the snapshot is closed");
+            }
+        }
+
+        private void scanInPages(
+                Function<StateSnapshot, StateView> scanned, Bytes from, Optional<Bytes> to, StateView.Visitor visitor) {
             Optional<Bytes> start = Optional.of(from);
             for (int rows = FIRST_PAGE_ROWS; start.isPresent(); rows = Math.min(MAX_PAGE_ROWS, 4 * rows)) {
                 Page page = new Page(rows);
                 Bytes first = start.get();
                 locked(lock.readLock(), () -> {
-                    checkpointed(keyspace).ifPresent(stored -> stored.scan(first, to, page));
+                    withCheckpoint(stored -> scanned.apply(stored).scan(first, to, page));
                     return page;
                 });
                 start = page.deliver(visitor);
@@ -320,6 +350,35 @@ final class SleepingStore implements StateStore {
     @Override
     public void reclaim(long budgetBytes) {
         wake().reclaim(budgetBytes);
+    }
+
+    private Optional<ManagedStore> managed() {
+        return awake.filter(ManagedStore.class::isInstance).map(ManagedStore.class::cast);
+    }
+
+    @Override
+    public Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers) {
+        return managed().map(store -> store.fetch(keys, readers)).orElse(Map.of());
+    }
+
+    @Override
+    public StoreBacklog backlog() {
+        return managed().map(ManagedStore::backlog).orElse(StoreBacklog.NONE);
+    }
+
+    @Override
+    public StallClock stalls() {
+        return managed().map(ManagedStore::stalls).orElseGet(StallClock::new);
+    }
+
+    @Override
+    public boolean mayBeSparse() {
+        return wake() instanceof ManagedStore store && store.mayBeSparse();
+    }
+
+    @Override
+    public void compactIfSparse(long budgetBytes) {
+        managed().ifPresent(store -> store.compactIfSparse(budgetBytes));
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.ToLongFunction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -27,12 +28,18 @@ final class StoreDatabase implements AutoCloseable {
     private static final String FLUSH_PENDING = "rocksdb.mem-table-flush-pending";
     private static final String RUNNING_FLUSHES = "rocksdb.num-running-flushes";
     private static final String TABLE_BYTES = "rocksdb.total-sst-files-size";
+    /** A stored key also has its keyspace, sequence number and type. */
+    private static final int KEY_OVERHEAD_BYTES = 9;
+
+    private static final byte[] NO_VALUE = {};
 
     private final Options options;
     private final RocksDB db;
     private final BlobFiles blobs;
     private final Map<Keyspace, TombstoneRuns> tombstones = new EnumMap<>(Keyspace.class);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
+    private final WriteOptions withoutStall =
+            new WriteOptions().setDisableWAL(true).setNoSlowdown(true);
     private final ReadOptions latest = new ReadOptions();
     private final FlushOptions flushLater =
             new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true);
@@ -51,7 +58,7 @@ final class StoreDatabase implements AutoCloseable {
     /** Opens a live directory for reading and writing; RocksDB's own messages go there, too. */
     static StoreDatabase open(SharedMemory shared, Path directory, boolean toLoad)
             throws IOException, RocksDBException {
-        if (shared.io().worksIn(directory)) {
+        if (shared.bypassesPageCacheIn(directory)) {
             try {
                 return open(shared, directory, toLoad, true);
             } catch (RocksDBException e) {
@@ -124,8 +131,48 @@ final class StoreDatabase implements AutoCloseable {
         return blobs;
     }
 
-    int levelZeroTables() throws RocksDBException {
-        return Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0"));
+    StoreBacklog backlog() throws RocksDBException {
+        return new StoreBacklog(
+                Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0")),
+                db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"));
+    }
+
+    /** Returns the size of a row in a table, before compression. */
+    static int rowBytes(int keyBytes, int valueBytes) {
+        return KEY_OVERHEAD_BYTES + keyBytes + valueBytes;
+    }
+
+    /** Returns the size of one of the application's rows; 0 if it is missing or cannot be read. */
+    int rowBytes(Bytes key) {
+        try {
+            int length = db.get(latest, KeyLayout.stored(Keyspace.USER, key), NO_VALUE);
+            return length < 0 ? 0 : rowBytes(key.length(), length);
+        } catch (RocksDBException unreadable) {
+            return 0; // An estimate must not fail a write.
+        }
+    }
+
+    /**
+     * The sums over all tables.
+     *
+     * @param bytes of the rows before compression, and of the blob files
+     * @param rows including the tombstones
+     */
+    record Totals(long bytes, long rows, long tombstones) {
+        /** Assumes that each tombstone hides a row of average size. */
+        long deadBytes() {
+            return (long) (bytes * Math.min(1, tombstones / (double) Math.max(1, rows - tombstones)));
+        }
+    }
+
+    /** Reads the properties of every table. */
+    Totals totals() throws RocksDBException {
+        Map<String, String> sums = db.getMapProperty("rocksdb.aggregated-table-properties");
+        ToLongFunction<String> sum = name -> Long.parseLong(sums.get(name));
+        return new Totals(
+                sum.applyAsLong("raw_key_size") + sum.applyAsLong("raw_value_size") + blobs.sizeBytes(),
+                sum.applyAsLong("num_entries"),
+                sum.applyAsLong("num_deletions"));
     }
 
     RocksDB db() {
@@ -147,13 +194,33 @@ final class StoreDatabase implements AutoCloseable {
     }
 
     /** @param changes must include every put of the serialized batch */
-    void write(StateBatch changes, byte[] serializedBatch) throws RocksDBException {
+    void write(StateBatch changes, byte[] serializedBatch, StallClock stalls) throws RocksDBException {
         tombstones.forEach((keyspace, runs) -> runs.beforeWrite(changes.changes(keyspace)));
         try (WriteBatch batch = new WriteBatch(serializedBatch)) {
-            db.write(writeOptions, batch);
+            if (!tryWrite(batch)) {
+                stalls.setWaiting(true, System.nanoTime());
+                try {
+                    db.write(writeOptions, batch);
+                } finally {
+                    stalls.setWaiting(false, System.nanoTime());
+                }
+            }
         }
         long sequence = db.getLatestSequenceNumber();
         tombstones.values().forEach(runs -> runs.afterWrite(sequence));
+    }
+
+    /** Returns false, and writes nothing, if RocksDB would delay the write. */
+    private boolean tryWrite(WriteBatch batch) throws RocksDBException {
+        try {
+            db.write(withoutStall, batch);
+            return true;
+        } catch (RocksDBException e) {
+            if (e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /** Native bytes of the memtables that a flush frees: not of those that only readers hold. */
@@ -167,12 +234,13 @@ final class StoreDatabase implements AutoCloseable {
     }
 
     /** Compacts all tables if that frees a quarter of them. Checkpoints link the old tables, so all live data must fit into the budget. */
-    void reclaim(long budgetBytes) throws RocksDBException {
-        long left = Math.min(budgetBytes, diskBytes() / 4 * 3);
+    void reclaim(long budgetBytes, Runnable checkOpen) throws RocksDBException {
+        long left = Math.min(budgetBytes, totals().bytes() / 4 * 3);
         try (ReadOptions once = new ReadOptions().setFillCache(false);
                 RocksIterator rows = db.newIterator(once)) {
             for (rows.seekToFirst(); rows.isValid() && left > 0; rows.next()) {
-                left -= rows.key().length + rows.value().length;
+                checkOpen.run();
+                left -= rowBytes(rows.key().length - 1, rows.value().length);
             }
             rows.status();
         }
@@ -210,6 +278,7 @@ final class StoreDatabase implements AutoCloseable {
         flushLater.close();
         latest.close();
         writeOptions.close();
+        withoutStall.close();
         options.close();
     }
 }

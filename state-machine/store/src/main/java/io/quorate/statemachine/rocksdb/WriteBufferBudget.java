@@ -49,14 +49,14 @@ final class WriteBufferBudget {
     }
 
     /** Called after each write, by the thread that wrote. */
-    void wrote(long bytes) {
+    void wrote(long bytes, StallClock stalls) {
         if (writtenSinceLook.addAndGet(bytes) >= limitBytes / PARTS) {
             writtenSinceLook.set(0);
-            look();
+            look(stalls);
         }
     }
 
-    private void look() {
+    private void look(StallClock stalls) {
         List<Holding> holdings = new ArrayList<>();
         long total = 0;
         for (Holder holder : holders) {
@@ -66,13 +66,15 @@ final class WriteBufferBudget {
         }
         if (total > limitBytes) {
             holdings.sort(Comparator.comparingLong(Holding::bytes).reversed());
-            reduce(holdings, total);
+            reduce(holdings, total, stalls);
         }
     }
 
-    private void reduce(List<Holding> largestFirst, long total) {
+    private void reduce(List<Holding> largestFirst, long total, StallClock stalls) {
         if (total > 2 * limitBytes) {
+            stalls.setWaiting(true, System.nanoTime());
             largestFirst.get(0).holder().flush(true);
+            stalls.setWaiting(false, System.nanoTime());
             return;
         }
         long excess = total - limitBytes;

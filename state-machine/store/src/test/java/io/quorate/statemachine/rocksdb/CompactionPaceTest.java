@@ -15,7 +15,7 @@ class CompactionPaceTest {
             pace.update(tables::get);
             pace.update(() -> 0);
             assertThat(pace.limiter().getBytesPerSecond())
-                    .as("when RocksDB would delay writes")
+                    .as("before writes are slowed much")
                     .isGreaterThan(10L << 30);
 
             tables.set(-SharedMemory.MERGED_TABLES);

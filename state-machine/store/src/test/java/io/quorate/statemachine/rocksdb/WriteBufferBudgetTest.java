@@ -47,7 +47,7 @@ class WriteBufferBudgetTest {
             shards.add(new Shard(each));
         }
         shards.forEach(budget::add);
-        budget.wrote(LIMIT);
+        budget.wrote(LIMIT, new StallClock());
         return shards;
     }
 
@@ -83,7 +83,7 @@ class WriteBufferBudgetTest {
         budget.add(flushing);
         budget.add(other);
 
-        budget.wrote(LIMIT);
+        budget.wrote(LIMIT, new StallClock());
 
         assertThat(flushing.flushes).isEmpty();
         assertThat(other.flushes).isEmpty();
@@ -101,11 +101,11 @@ class WriteBufferBudgetTest {
         Shard shard = new Shard(LIMIT + 1);
         budget.add(shard);
 
-        budget.wrote(60);
+        budget.wrote(60, new StallClock());
         assertThat(shard.flushes).isEmpty();
-        budget.wrote(40);
+        budget.wrote(40, new StallClock());
         assertThat(shard.flushes).hasSize(1);
-        budget.wrote(99);
+        budget.wrote(99, new StallClock());
         assertThat(shard.flushes).hasSize(1);
     }
 
@@ -116,7 +116,7 @@ class WriteBufferBudgetTest {
         budget.add(shard);
         budget.remove(shard);
 
-        budget.wrote(LIMIT);
+        budget.wrote(LIMIT, new StallClock());
 
         assertThat(shard.flushes).isEmpty();
     }

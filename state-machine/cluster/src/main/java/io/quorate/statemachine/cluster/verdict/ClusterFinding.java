@@ -66,6 +66,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         CHECKPOINT_FAILING(Severity.WARNING, "Remove the cause, then run 'quorate snapshot take'."),
         IDEMPOTENCY_KEYS_FULL(Severity.WARNING, "Send fewer keys; below feature level 10, run 'shards upgrade'."),
         MERGE_FAILING(Severity.WARNING, "Repair the function, or resolve the keys of 'quorate conflicts list'."),
+        STORE_STALLED(Severity.WARNING, "Raise 'backgroundThreads', write less, or use a faster disk."),
         LOG_RETAINED(Severity.WARNING, "Bring back or remove the reader or voter that the message names."),
         STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
         ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),

@@ -32,6 +32,16 @@ final class FailureFindings {
                         shard.value(),
                         shard + " on " + node + ": " + why,
                         List.of(INSPECT))));
+        if (failures.isStalled(nowNanos)) {
+            findings.add(new ClusterFinding(
+                    Code.STORE_STALLED,
+                    node.value(),
+                    shard.value(),
+                    shard + " on " + node + ": writes wait most of the time for RocksDB's flushes and compactions;"
+                            + " raise the setting backgroundThreads if the node has idle processors,"
+                            + " and otherwise write less or use a faster disk",
+                    List.of(WAIT, INSPECT)));
+        }
         if (failures.rejectsKeys(nowNanos)) {
             findings.add(new ClusterFinding(
                     Code.IDEMPOTENCY_KEYS_FULL,

@@ -12,6 +12,7 @@ import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
@@ -26,7 +27,7 @@ import java.util.function.Supplier;
 /** What a serving node offers to a {@link NodeModule}. What the module adds is withdrawn when it stops. Thread-safe. */
 public interface ModuleContext {
     /** The parts of the node's configuration that modules need. */
-    record Settings(Optional<TlsFiles> tls, Path dataDirectory, long diskReserveBytes) {}
+    record Settings(Optional<TlsFiles> tls, Path dataDirectory, long diskReserveBytes, StateStoreFactory stores) {}
 
     PeerId self();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.rocksdb.StallClock;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -56,5 +57,17 @@ class FailureFindingsTest {
         assertThat(findings(before)).extracting(ClusterFinding::code).containsExactly(Code.IDEMPOTENCY_KEYS_FULL);
         assertThat(findings(System.nanoTime() + Duration.ofMinutes(1).toNanos()))
                 .isEmpty();
+    }
+
+    @Test
+    void aLastingStallIsAFindingThatNamesItsSetting() {
+        StallClock clock = new StallClock();
+        metrics.failures().watchStalls(clock::isLasting);
+        clock.setWaiting(true, 0);
+        assertThat(findings(1)).isEmpty();
+        assertThat(findings(Duration.ofMinutes(1).toNanos())).singleElement().satisfies(finding -> {
+            assertThat(finding.code()).isEqualTo(Code.STORE_STALLED);
+            assertThat(finding.message()).contains("s on n1", "backgroundThreads");
+        });
     }
 }

@@ -1,9 +1,11 @@
 package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.apply.StoreUpkeep;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.topology.PeerId;
@@ -15,6 +17,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,11 +32,15 @@ public final class HostSpace {
     private final HostDirectory directory;
     private final DiskGuard disk;
     private final ServedReplicas served;
+    private final NodeExecutors executors;
+    /** The checkpoints that wait for a compaction, each with the condition that ends its wait early. */
+    private final Map<CompletableFuture<Void>, BooleanSupplier> postponed = new ConcurrentHashMap<>();
 
     /** Only the thread that calls {@link #release} uses it. */
     private CompletableFuture<Lsn> early = CompletableFuture.completedFuture(Lsn.ZERO);
 
-    HostSpace(PeerId self, HostDirectory directory, DiskGuard disk, ServedReplicas served) {
+    HostSpace(PeerId self, HostDirectory directory, DiskGuard disk, ServedReplicas served, NodeExecutors executors) {
+        this.executors = executors;
         this.self = self;
         this.directory = directory;
         this.disk = disk;
@@ -83,6 +92,11 @@ public final class HostSpace {
 
     /** Starts an early checkpoint where space is short, one at a time and only if it fits. The size of an own state is unknown. */
     void release() {
+        postponed.forEach((wait, urgent) -> {
+            if (urgent.getAsBoolean()) {
+                wait.complete(null);
+            }
+        });
         for (ServedReplicas.Served hosted : served.activity().active()) {
             AppliedState state = hosted.driver().state();
             long pending = state.bytesSinceCheckpoint();
@@ -101,6 +115,18 @@ public final class HostSpace {
         if (early.isDone() && neededBytes < disk.workingBytes() && schedule.beginsEarly(System.nanoTime())) {
             early = checkpoint(replica, schedule);
         }
+    }
+
+    /** Makes a checkpoint that is due. After many deletions, it waits for a compaction unless its log is long or the disk is full. */
+    void compactAndCheckpoint(
+            HostedShard replica, CheckpointSchedule schedule, StoreUpkeep store, LongSupplier pendingBytes) {
+        CompletableFuture<Void> wait = store.compactAfterDeletions(
+                executors.background(), executors.compactions(), () -> disk.spareBytes() / 2);
+        postponed.put(wait, () -> disk.isFull() || schedule.isUrgent(pendingBytes.getAsLong()));
+        wait.thenRun(() -> {
+            postponed.remove(wait);
+            checkpoint(replica, schedule);
+        });
     }
 
     CompletableFuture<Lsn> checkpoint(HostedShard replica, CheckpointSchedule schedule) {

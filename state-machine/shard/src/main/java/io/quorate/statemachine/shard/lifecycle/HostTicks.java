@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.lifecycle;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.shard.address.FactExchange;
+import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.shard.peer.IdleReading;
@@ -96,7 +97,8 @@ final class HostTicks {
                 lives.wantReopened(replica.descriptor().groupId());
             }
             if (replica.tick(now)) {
-                space.checkpoint(replica, replica.schedule());
+                space.compactAndCheckpoint(
+                        replica, replica.schedule(), replica.upkeep(), replica::bytesSinceCheckpoint);
             }
         }
         if (disk.hasRoom(REOPEN_BYTES) && !alone.isRefused() && lives.beginsReopening(now)) {
@@ -145,13 +147,16 @@ final class HostTicks {
     private void checkpointIfDue(ServedReplicas.Served hosted, long nowNanos) {
         boolean upgraded = hosted.driver().state().needsCheckpointForVersion()
                 && !hosted.driver().health().isParked();
-        if (upgraded && hosted.checkpoints().beginsAtOnce(nowNanos)
-                || hosted.checkpoints()
-                        .isDue(
-                                hosted.shard().bytesSinceCheckpoint(),
-                                nowNanos,
-                                lives.served().all().size())) {
+        if (upgraded && hosted.checkpoints().beginsAtOnce(nowNanos)) {
             space.checkpoint(hosted.shard(), hosted.checkpoints());
+        } else if (hosted.checkpoints()
+                .isDue(
+                        hosted.shard().bytesSinceCheckpoint(),
+                        nowNanos,
+                        lives.served().all().size())) {
+            AppliedState state = hosted.driver().state();
+            space.compactAndCheckpoint(
+                    hosted.shard(), hosted.checkpoints(), state.upkeep(), state::bytesSinceCheckpoint);
         }
     }
 }

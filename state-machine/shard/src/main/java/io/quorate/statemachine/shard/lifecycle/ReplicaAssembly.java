@@ -49,6 +49,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
                 marks,
                 committed);
         state.checkpoints().useChecks(stores);
+        state.upkeep().useReaders(node.executors().prefetch());
         Duration interval = state.checkpointInterval().orElse(host.settings().checkpointInterval());
         ReplicaDriver driver =
                 new ReplicaDriver(state, health, host.settings().kept().get());

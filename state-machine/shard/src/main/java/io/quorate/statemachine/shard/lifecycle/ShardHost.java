@@ -125,7 +125,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 new LastCopies(settings, directory, () -> soleProcess().contacts());
         this.lives = new ShardLives(
                 settings, directory, engines, () -> soleProcess().checkNotRefused(), preloads, copies, this::serve);
-        this.space = new HostSpace(settings.self(), directory, disk, lives.served());
+        this.space = new HostSpace(settings.self(), directory, disk, lives.served(), executors);
         this.authority = new NodeAuthority(resources, lives, recovery, this::addressExchange, this::handedOver);
         this.checks = new ReplicaChecks(resources, lives);
         this.damaged = new DamagedReplicas(resources, lives, checks, authority::facts);

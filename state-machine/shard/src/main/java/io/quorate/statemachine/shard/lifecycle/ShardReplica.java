@@ -105,7 +105,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.group = group;
         this.health = driver.health();
         this.metrics = new ShardMetrics(descriptor.shard());
-        metrics.gauge("sessions", () -> state.facts().openSessions());
+        state.reportTo(metrics);
         this.context = new ShardContext(descriptor, group, state, health, metrics, shared);
         this.retention = new RetentionLimit(context, this::retainedBytes);
         this.appends = new ShardAppends(context, retention, this::readBarrier);
@@ -140,7 +140,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.gate = shared.gates().apply(this);
         this.timers = new TimerFiring(context, appends, this::leadership);
         this.dropping = new KeyDropping(context, appends);
-        metrics.gauge("timers", () -> state.timers().pending());
     }
 
     private OptionalLong readyEpoch() {

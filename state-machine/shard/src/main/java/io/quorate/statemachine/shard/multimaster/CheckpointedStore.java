@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.apply.StatePins;
+import io.quorate.statemachine.shard.apply.StoreUpkeep;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.store.Keyspace;
@@ -49,6 +50,7 @@ public final class CheckpointedStore implements ReplicaStore {
 
     private final SharedUse use = new SharedUse();
     private final StatePins pins = new StatePins();
+    private final StoreUpkeep upkeep;
     private final AtomicLong bytesSinceCheckpoint = new AtomicLong();
     private volatile Optional<StateStore> store = Optional.empty();
 
@@ -58,6 +60,7 @@ public final class CheckpointedStore implements ReplicaStore {
         this.stores = stores;
         this.live = live;
         this.checkpoints = new CheckpointStorage(checkpoints);
+        this.upkeep = new StoreUpkeep(this.checkpoints);
         this.disk = disk;
         this.health = health;
     }
@@ -123,6 +126,10 @@ public final class CheckpointedStore implements ReplicaStore {
         checkpoints.useChecks(checks);
     }
 
+    StoreUpkeep upkeep() {
+        return upkeep;
+    }
+
     public StatePins pins() {
         return pins;
     }
@@ -160,6 +167,7 @@ public final class CheckpointedStore implements ReplicaStore {
         try {
             store = Optional.of(stores.open(live, checkpoints.reload().map(StateCheckpoint::directory)));
             pins.opened(open());
+            upkeep.opened(open());
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -220,7 +228,7 @@ public final class CheckpointedStore implements ReplicaStore {
                     open().checkpoint(staging);
                     checkpoints.publish(staging, numbered(nextNumber()));
                     bytesSinceCheckpoint.addAndGet(-covered);
-                    if (disk.isFull()) {
+                    if (disk.isFull() || checkpoints.isAfterDeletions()) {
                         checkpoints.reload();
                     }
                     checkpoints.deleteOld();

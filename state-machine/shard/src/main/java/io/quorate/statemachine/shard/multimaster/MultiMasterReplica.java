@@ -14,6 +14,7 @@ import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
+import io.quorate.statemachine.shard.apply.StoreUpkeep;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.read.QueryRunner;
@@ -76,6 +77,7 @@ public final class MultiMasterReplica implements HostedShard {
         this.node = node;
         this.schedule = schedule;
         this.metrics = new ShardMetrics(descriptor.shard());
+        store.upkeep().reportTo(metrics);
         group.gauges().forEach((name, gauge) -> metrics.gauge(name, gauge::getAsLong));
         this.queries = new QueryRunner(
                 descriptor.shard(),
@@ -91,6 +93,10 @@ public final class MultiMasterReplica implements HostedShard {
 
     public CheckpointSchedule schedule() {
         return schedule;
+    }
+
+    public StoreUpkeep upkeep() {
+        return store.upkeep();
     }
 
     public ReplicaHealth health() {

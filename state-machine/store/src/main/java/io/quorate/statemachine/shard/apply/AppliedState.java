@@ -12,6 +12,7 @@ import io.quorate.statemachine.replica.StoredChain;
 import io.quorate.statemachine.replica.StoredOwnedKeys;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredVersionSteps;
+import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.shard.own.OwnStores;
 import io.quorate.statemachine.shard.own.UnreadableSaveException;
@@ -77,6 +78,7 @@ public final class AppliedState {
     private final SharedUse use = new SharedUse();
 
     private final StatePins pins = new StatePins();
+    private final StoreUpkeep upkeep = new StoreUpkeep(checkpoints);
     private final ReplicaFeed feed = new ReplicaFeed();
     private volatile ChainListener chainListener = ChainListener.NONE;
 
@@ -244,6 +246,16 @@ public final class AppliedState {
         return feed;
     }
 
+    public void reportTo(ShardMetrics metrics) {
+        metrics.gauge("sessions", () -> facts.openSessions());
+        metrics.gauge("timers", () -> timers.pending());
+        upkeep.reportTo(metrics);
+    }
+
+    public StoreUpkeep upkeep() {
+        return upkeep;
+    }
+
     public StatePins pins() {
         return pins;
     }
@@ -303,6 +315,8 @@ public final class AppliedState {
             replica.reportInheritedTo(feed::passOver);
             feed.jumpedTo(replica.position().lsn());
             pins.opened(store);
+            upkeep.opened(store);
+            replica.prefetchWith(upkeep::fetch);
             position = replica.position();
             journal.opened(position.lsn(), replica.slotNeed());
             checkpointVersions.opened(replica.versions().applyVersion(), position.index());

@@ -54,6 +54,11 @@ public final class CheckpointSchedule {
         return true;
     }
 
+    /** Returns true if so much log waits for a checkpoint that nothing should postpone it. */
+    public boolean isUrgent(long pendingBytes) {
+        return pendingBytes >= bytes;
+    }
+
     /** As {@link #isDue}, for a disk that is short of space: true if none has begun in the last ten seconds. */
     public synchronized boolean beginsEarly(long nowNanos) {
         if (running || nowNanos - lastNanos < RETRY.toNanos()) {

@@ -55,6 +55,7 @@ public final class CheckpointStorage {
 
     private volatile Optional<StateCheckpoint> latest = Optional.empty();
     private volatile boolean shortOfSpace;
+    private volatile boolean afterDeletions;
     private volatile Checks checks = new Checks() {};
 
     /** Makes up for a store that is opened without reading its whole checkpoint. The defaults suit a store that reads all of it. */
@@ -134,9 +135,16 @@ public final class CheckpointStorage {
     public long newestBytes() {
         try {
             Optional<StateCheckpoint> found = directory == null ? Optional.empty() : newest();
-            try (Stream<Path> files = found.isPresent() ? Files.walk(found.get().directory()) : Stream.empty()) {
-                return files.mapToLong(file -> file.toFile().length()).sum();
-            }
+            return found.map(this::sizeOf).orElse(0L);
+        } catch (IOException e) {
+            log.debug("cannot list the checkpoints in {}", directory, e);
+            return 0;
+        }
+    }
+
+    private long sizeOf(StateCheckpoint checkpoint) {
+        try (Stream<Path> files = Files.walk(checkpoint.directory())) {
+            return files.mapToLong(file -> file.toFile().length()).sum();
         } catch (IOException | UncheckedIOException e) {
             log.debug("cannot measure the checkpoint in {}", directory, e);
             return 0;
@@ -248,9 +256,23 @@ public final class CheckpointStorage {
         return shortOfSpace;
     }
 
+    /** After many deletions, the previous checkpoint is not kept if it is much larger than the newest. */
+    void setAfterDeletions(boolean now) {
+        afterDeletions = now;
+    }
+
+    public boolean isAfterDeletions() {
+        return afterDeletions;
+    }
+
+    private boolean hasShrunk(List<StateCheckpoint> all) {
+        long newest = afterDeletions && all.size() > 1 ? sizeOf(all.get(all.size() - 1)) : 0;
+        return newest > 0 && newest < sizeOf(all.get(all.size() - 2)) / 4 * 3;
+    }
+
     /** Only the checkpoint that was last loaded is known to have a durable name. */
     private int kept(List<StateCheckpoint> all) {
-        return shortOfSpace
+        return (shortOfSpace || hasShrunk(all))
                         && latest.filter(loaded -> all.indexOf(loaded) == all.size() - 1)
                                 .isPresent()
                 ? 1

@@ -69,7 +69,7 @@ public final class StatePins {
 
         private StateView view(Keyspace keyspace) {
             return snapshot.orElseThrow(() -> StateReader.unavailable("its state was closed or replaced meanwhile"))
-                    .view(keyspace);
+                    .uncachedView(keyspace);
         }
 
         @Override

@@ -1,0 +1,56 @@
+package io.quorate.cli.node;
+
+import io.quorate.cli.setting.Keywords;
+import io.quorate.cli.setting.NumberText;
+import io.quorate.cli.yaml.ConfigSection;
+import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The keys of a node's file that configure RocksDB. Each is empty for {@code auto}, which follows the machine.
+ *
+ * @param memoryBytes the caches and write buffers of all shards together
+ * @param backgroundThreads for the flushes and compactions of all shards
+ * @param directIo as {@link io.quorate.statemachine.node.NodeBuilder#directIo}
+ */
+public record StoreSettings(
+        Optional<Long> memoryBytes, Optional<Integer> backgroundThreads, Optional<Boolean> directIo) {
+    static final String AUTO = "auto";
+
+    private static final long MIN_MEMORY_BYTES = 32L << 20;
+    private static final long MAX_MEMORY_BYTES = 1L << 40;
+    private static final int MIN_THREADS = 2;
+    private static final int MAX_THREADS = 256;
+
+    static StoreSettings read(ConfigSection root) {
+        return new StoreSettings(
+                unlessAuto(root, "memory", SizeText.within(MIN_MEMORY_BYTES, MAX_MEMORY_BYTES)),
+                unlessAuto(root, "backgroundThreads", StoreSettings::threads),
+                unlessAuto(root, "directIo", Keywords::flag));
+    }
+
+    private static <T> Optional<T> unlessAuto(ConfigSection root, String key, Function<String, T> parser) {
+        return root.optional(key, text -> Optional.of(text)
+                        .filter(word -> !Keywords.normalize(word).equals(AUTO))
+                        .map(parser))
+                .flatMap(value -> value);
+    }
+
+    private static int threads(String text) {
+        return (int) NumberText.within(text, MIN_THREADS, MAX_THREADS)
+                .orElseThrow(() -> new IllegalArgumentException(
+                        "'" + text + "' is not a number within " + MIN_THREADS + " and " + MAX_THREADS));
+    }
+
+    /** Returns the budget on this machine. Four sevenths of an explicit size go to writes. */
+    RocksDbMemory budget(Preset preset) {
+        RocksDbMemory machine = RocksDbMemory.forMachine();
+        long writes = memoryBytes.map(bytes -> bytes / 7 * 4).orElse(machine.writeBuffersBytes());
+        return new RocksDbMemory(
+                memoryBytes.orElse(machine.totalBytes()),
+                writes,
+                Math.min(preset.shardWriteBufferBytes(), writes / 4),
+                backgroundThreads.orElse(machine.backgroundThreads()));
+    }
+}

@@ -1,0 +1,73 @@
+package io.quorate.statemachine.replica;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * The stored state as apply reads it, with the values that were fetched for the current batch. Those are read from the store and dropped
+ * before its next write, so they never differ from what a read would return. The thread that applies owns it.
+ */
+final class PrefetchedView implements StateView {
+    private static final int MAX_KEYS = 8192;
+    private static final long MAX_KEY_BYTES = 1 << 20;
+
+    private final StateView stored;
+    private Map<Bytes, Bytes> fetched = Map.of();
+
+    PrefetchedView(StateView stored) {
+        this.stored = stored;
+    }
+
+    /** Replaces the fetched values by those that the application names for these records. */
+    void prefetch(List<LogRecord> records, Application application, Function<List<Bytes>, Map<Bytes, Bytes>> fetch) {
+        Keys keys = new Keys();
+        for (LogRecord record : records) {
+            if (record.kind() == EntryKind.USER && !keys.addHints(application, record.payload())) {
+                break;
+            }
+        }
+        fetched = keys.distinct.size() > 1 ? fetch.apply(List.copyOf(keys.distinct)) : Map.of();
+    }
+
+    private static final class Keys {
+        private final Set<Bytes> distinct = new LinkedHashSet<>();
+        private int count;
+        private long bytes;
+
+        /** Returns false if there is no room for more. */
+        boolean addHints(Application application, Bytes command) {
+            try {
+                for (Bytes key : application.keysToRead(command)) {
+                    bytes += key.length();
+                    if (++count > MAX_KEYS || bytes > MAX_KEY_BYTES) {
+                        return false;
+                    }
+                    distinct.add(Bytes.wrap(key.toArray())); // The application may reuse its array.
+                }
+                return true;
+            } catch (Exception | Error ofHint) {
+                return true; // Hints see malformed commands too, which apply then refuses.
+            }
+        }
+    }
+
+    @Override
+    public Optional<Bytes> get(Bytes key) {
+        Bytes value = fetched.isEmpty() ? null : fetched.get(key);
+        return value != null ? Optional.of(value) : stored.get(key);
+    }
+
+    @Override
+    public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
+        stored.scan(from, to, visitor);
+    }
+}

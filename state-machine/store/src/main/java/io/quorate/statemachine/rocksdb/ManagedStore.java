@@ -1,0 +1,29 @@
+package io.quorate.statemachine.rocksdb;
+
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Executor;
+
+/** What a node asks of its RocksDB stores beyond {@link StateStore}. Any thread may call these methods. */
+public interface ManagedStore extends StateStore {
+    /**
+     * Reads the latest values of the application's keys at once. It may leave out any key, so a missing one proves nothing.
+     *
+     * @param readers shares the work; it may drop tasks, and the call never waits for one that has not begun
+     */
+    Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers);
+
+    /** Returns how far compactions lag. It does not open an idle store. */
+    StoreBacklog backlog();
+
+    /** Returns the time that writes have waited for flushes and compactions. It does not block. */
+    StallClock stalls();
+
+    /** Returns true if a large part of the tables has probably been deleted since the last {@link #compactIfSparse}. */
+    boolean mayBeSparse();
+
+    /** As {@link #reclaim}, but at a pace that spares the writers. A close of the store ends it with an exception. */
+    void compactIfSparse(long budgetBytes);
+}

@@ -1,0 +1,95 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.rocksdb.ManagedStore;
+import io.quorate.statemachine.rocksdb.StallClock;
+import io.quorate.statemachine.rocksdb.StoreBacklog;
+import io.quorate.statemachine.shard.health.ShardMetrics;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a replica's RocksDB store to the node's threads and metrics, on every engine. It does nothing for other stores. Thread-safe. */
+public final class StoreUpkeep {
+    private static final Logger log = LoggerFactory.getLogger(StoreUpkeep.class);
+    /** Deletions may continue during a compaction, but must not keep the node's thread for one shard. */
+    private static final int MAX_ROUNDS = 4;
+
+    private final CheckpointStorage checkpoints;
+    private volatile Optional<ManagedStore> store = Optional.empty();
+    /** Without a node, the thread that applies does all the reading. */
+    private volatile Executor readers = task -> {};
+
+    private CompletableFuture<Void> compaction = CompletableFuture.completedFuture(null);
+
+    public StoreUpkeep(CheckpointStorage checkpoints) {
+        this.checkpoints = checkpoints;
+    }
+
+    public void opened(StateStore open) {
+        store = open instanceof ManagedStore managed ? Optional.of(managed) : Optional.empty();
+    }
+
+    public void useReaders(Executor ofNode) {
+        readers = ofNode;
+    }
+
+    /** As {@link ManagedStore#fetch}. */
+    Map<Bytes, Bytes> fetch(List<Bytes> keys) {
+        return store.map(open -> open.fetch(keys, readers)).orElse(Map.of());
+    }
+
+    public void reportTo(ShardMetrics metrics) {
+        metrics.gauge("store.level0.tables", () -> backlog().levelZeroTables());
+        metrics.gauge("store.compaction.pending.bytes", () -> backlog().pendingBytes());
+        metrics.gauge("store.stall.seconds.total", () -> stalls().totalNanos(System.nanoTime()) / 1e9);
+        metrics.failures().watchStalls(nowNanos -> stalls().isLasting(nowNanos));
+    }
+
+    private StoreBacklog backlog() {
+        return store.map(ManagedStore::backlog).orElse(StoreBacklog.NONE);
+    }
+
+    private StallClock stalls() {
+        return store.map(ManagedStore::stalls).orElseGet(StallClock::new);
+    }
+
+    /**
+     * Compacts the store if much of it was deleted. A checkpoint should wait for this: it links the tables, and an idle shard makes no
+     * later one that would release them.
+     *
+     * @param quick runs the check
+     * @param slow runs the compaction
+     * @param roomBytes gives the most that the compaction may write
+     * @return a future that never fails, and that the caller may complete to stop waiting
+     */
+    public synchronized CompletableFuture<Void> compactAfterDeletions(
+            Executor quick, Executor slow, LongSupplier roomBytes) {
+        store.filter(open -> compaction.isDone())
+                .ifPresent(open -> compaction = CompletableFuture.supplyAsync(open::mayBeSparse, quick)
+                        .thenCompose(sparse -> {
+                            checkpoints.setAfterDeletions(sparse);
+                            return sparse
+                                    ? CompletableFuture.runAsync(() -> compact(open, roomBytes), slow)
+                                    : CompletableFuture.completedFuture(null);
+                        })
+                        .exceptionally(failure -> {
+                            // The store was closed, or the checkpoint that follows reports its failure.
+                            log.debug("the store of {} was not compacted", checkpoints.directory(), failure);
+                            return null;
+                        }));
+        return compaction.copy();
+    }
+
+    private static void compact(ManagedStore open, LongSupplier roomBytes) {
+        for (int round = 0; round < MAX_ROUNDS && open.mayBeSparse(); round++) {
+            open.compactIfSparse(roomBytes.getAsLong());
+        }
+    }
+}

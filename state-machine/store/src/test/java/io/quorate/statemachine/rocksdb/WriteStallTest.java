@@ -1,0 +1,67 @@
+package io.quorate.statemachine.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.store.Position;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.MutableColumnFamilyOptions;
+import org.rocksdb.RocksDBException;
+
+class WriteStallTest {
+    private static final long SECOND = 1_000_000_000;
+
+    @Test
+    void writesAreDelayedBeforeRocksDbStallsAndUntilCompactionsCatchUp(@TempDir Path directory)
+            throws IOException, RocksDBException {
+        try (SharedMemory shared = new SharedMemory(RocksDbMemory.local(), DirectIo.OFF, false)) {
+            StoreDatabase database = StoreDatabase.open(shared, directory, false);
+            try (RocksDbStateStore store =
+                    new RocksDbStateStore(shared, database, directory, Position.START, List.of(), () -> {})) {
+                database.db()
+                        .setOptions(MutableColumnFamilyOptions.builder()
+                                .setDisableAutoCompactions(true)
+                                .build());
+                for (int table = 0; table < 40; table++) {
+                    States.put(store, table, States.key(0), Bytes.EMPTY);
+                    store.flush(true);
+                }
+                assertThat(store.backlog().levelZeroTables()).isEqualTo(40);
+                assertThat(store.stalls().totalNanos(0)).isZero();
+
+                States.put(store, 40, States.key(0), States.noise(0, 1 << 20));
+                long stalledNanos = store.stalls().totalNanos(0);
+                assertThat(stalledNanos).isPositive();
+
+                database.db().compactRange();
+                States.put(store, 41, States.key(0), States.noise(0, 1 << 20));
+                assertThat(store.stalls().totalNanos(0)).isEqualTo(stalledNanos);
+            }
+        }
+    }
+
+    @Test
+    void theDelayGrowsWithEitherBacklogAndHasALimit() {
+        assertThat(new StoreBacklog(32, 0).delayNanos(1 << 20)).isZero();
+        assertThat(new StoreBacklog(74, 0).delayNanos(4 << 20)).isBetween(SECOND * 9 / 10, SECOND * 11 / 10);
+        assertThat(new StoreBacklog(0, StoreBacklog.STALL_BYTES).delayNanos(1))
+                .isPositive()
+                .isEqualTo(new StoreBacklog(10_000, 0).delayNanos(1));
+    }
+
+    @Test
+    void onlyAStallThatLastsIsReportedEvenIfOneWriteNeverReturns() {
+        StallClock clock = new StallClock();
+        clock.setWaiting(true, 0);
+        assertThat(clock.isLasting(10 * SECOND)).isFalse();
+        assertThat(clock.isLasting(30 * SECOND)).isTrue();
+        clock.setWaiting(false, 60 * SECOND);
+        assertThat(clock.isLasting(61 * SECOND)).isTrue();
+        assertThat(clock.isLasting(90 * SECOND)).isFalse();
+        assertThat(clock.totalNanos(90 * SECOND)).isEqualTo(60 * SECOND);
+    }
+}
