@@ -32,6 +32,23 @@
   <!-- The server's class path is target/classes and target/lib, so it needs no jar. -->
   <build>
     <plugins>
+      <!-- Both systems run the same ledger. A dependency on its module would bring Quorate's libraries along. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.basedir}/src/main/java</root>
+                <root>${project.basedir}/../../cli/src/main/java/io/quorate/cli/ledger</root>
+              </compileSourceRoots>
+              <includes><include>io/quorate/peers/**/*.java</include><include>LedgerRules.java</include></includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

@@ -39,6 +39,10 @@ class BenchCompareTest {
                 "compare --warmup-max 5ms | at least 1s",
                 "compare --round-trip 2s | at most 200ms",
                 "compare --systems sofajraft --tls | only without --tls",
+                "compare --ledger 1MiB --tls | --tls does not apply to --ledger",
+                "compare --ledger 1MiB --systems etcd | only on raft, paxos and sofajraft",
+                "compare --ledger 1MiB --peer-build . | mvn -Ppeers",
+                "compare --lead-in 1s | --lead-in needs --ledger",
                 "ycsb --systems raft-grpc | raft, paxos or etcd",
                 "ycsb --systems sofajraft | raft, paxos or etcd",
                 "ycsb --workloads , | --workloads",
@@ -69,6 +73,36 @@ class BenchCompareTest {
         assertThat(page)
                 .content()
                 .contains("<svg", "Election timeouts", "Sessions", "leader CPU", "reads/s", "idle server", "JIT cores");
+    }
+
+    @Test
+    @Tag("release")
+    void ledgersTakeTurnsAndKeepTheirSums(@TempDir Path reports) throws IOException {
+        Path page = reports.resolve("ledger.html");
+        // With so few accounts, the transfers of one batch often share one.
+        JsonNode result = bench(
+                "compare --ledger 1MiB --systems paxos,sofajraft --rounds 2 --warmup 1s --lead-in 100ms --duration 1s"
+                        + " --peer-build peers/target --html " + page,
+                ExitCode.OK);
+
+        assertThat(result.path("trials")).hasSize(2).allSatisfy(trial -> {
+            assertThat(trial.path("rounds")).hasSize(2);
+            assertThat(trial.path("p99Millis").asDouble()).isPositive();
+            assertThat(trial.path("checked").asText()).isEqualTo("4,096 accounts with a sum of 4,096,000");
+        });
+        assertThat(page).content().contains("transfers/s", "Bloom filters", "suspended");
+    }
+
+    @Test
+    @Tag("release")
+    void aLedgerWhoseServersFailIsReportedAndTheOthersGoOn() throws IOException {
+        JsonNode result = bench(
+                "compare --ledger 1MiB --systems raft,sofajraft --warmup 100ms --lead-in 100ms --duration 100ms"
+                        + " --peer-build peers/target --quorate-jvm-arg=-XX:NoSuchOption",
+                ExitCode.FAILED);
+
+        assertThat(result.at("/problems/0").asText()).startsWith("raft failed");
+        assertThat(result.path("trials").findValuesAsText("system")).containsExactly("sofajraft");
     }
 
     @Test

@@ -29,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * P  put; the body is a key of 8 bytes and the value     L  succeeds on the leader only
  * G  linearizable get; an absent value is empty          T  transfers leadership to the node whose index is the body's byte
  * </pre>
+ *
+ * With the ledger, the body of P is a command, and that of G is a query.
  */
 final class FrontConnection implements Runnable {
     private static final Logger log = LoggerFactory.getLogger(FrontConnection.class);
@@ -39,7 +41,7 @@ final class FrontConnection implements Runnable {
     private final Socket socket;
     private final DataOutputStream out;
     private final Node node;
-    private final PutMachine machine;
+    private final BatchMachine machine;
     private final List<PeerId> peers;
 
     /** A put that waits for its answer. SOFAJRaft runs it only if the put fails. */
@@ -54,7 +56,7 @@ final class FrontConnection implements Runnable {
         }
     }
 
-    FrontConnection(Socket socket, Node node, PutMachine machine, List<PeerId> peers) throws IOException {
+    FrontConnection(Socket socket, Node node, BatchMachine machine, List<PeerId> peers) throws IOException {
         socket.setTcpNoDelay(true);
         this.socket = socket;
         this.out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), BUFFER_BYTES));
@@ -97,7 +99,7 @@ final class FrontConnection implements Runnable {
             @Override
             public void run(Status status, long index, byte[] context) {
                 if (status.isOk()) {
-                    write(id, true, machine.get(key).orElse(EMPTY), true);
+                    write(id, true, machine.query(key).orElse(EMPTY), true);
                 } else {
                     answer(id, status);
                 }

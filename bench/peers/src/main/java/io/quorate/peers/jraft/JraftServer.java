@@ -38,8 +38,7 @@ public final class JraftServer {
         List<PeerId> peers = Arrays.stream(args[2].split(","))
                 .map(port -> new PeerId("127.0.0.1", Integer.parseInt(port)))
                 .toList();
-        PutMachine machine = new PutMachine(
-                args[4].equals("rocksdb") ? Optional.of(new PutStore(directory.resolve("state"))) : Optional.empty());
+        BatchMachine machine = new BatchMachine(store(args[4], directory.resolve("state")));
         NodeOptions options = options(directory);
         options.setFsm(machine);
         options.setInitialConf(new Configuration(peers));
@@ -50,6 +49,16 @@ public final class JraftServer {
                 new Thread(new FrontConnection(front.accept(), node, machine, peers), "front").start();
             }
         }
+    }
+
+    private static Optional<RocksStore> store(String stateMachine, Path directory)
+            throws IOException, RocksDBException {
+        return switch (stateMachine) {
+            case "rocksdb" -> Optional.of(new PutStore(directory));
+            case "ledger" -> Optional.of(new LedgerStore(directory));
+            case "none" -> Optional.empty();
+            default -> throw new IllegalArgumentException("unknown state machine " + stateMachine);
+        };
     }
 
     private static NodeOptions options(Path directory) {

@@ -1,5 +1,5 @@
 /**
- * The SOFAJRaft server that {@code quorate bench compare} measures. It uses no class of Quorate.
+ * The SOFAJRaft server that {@code quorate bench compare} measures. It shares only the rules of the ledger with Quorate.
  *
  * <p>API: internal
  */

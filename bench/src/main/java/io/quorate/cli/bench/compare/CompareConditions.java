@@ -48,7 +48,7 @@ public final class CompareConditions {
         conditions.add(
                 "Quorate: default settings, and a metadata shard beside the measured one, whose creation runs some code before the cold phase."
                         + " It stores its position and sessions in RocksDB even with the state machine 'none'. JVM options: "
-                        + nodeOptions(plan) + ".");
+                        + nodeOptions(plan.nodeJvmArgs()) + ".");
         if (systems.contains(ComparedSystem.RAFT_GRPC)) {
             conditions.add("raft-grpc: Raft with 'frames: false', so the streams of nodes and client stay on gRPC.");
         }
@@ -94,9 +94,9 @@ public final class CompareConditions {
         return conditions;
     }
 
-    private static String nodeOptions(ComparePlan plan) {
+    static String nodeOptions(List<String> jvmArgs) {
         List<String> command = JavaProcessSpec.of("node", StatelessNode.class, Path.of(""))
-                .withJvmArgs(plan.nodeJvmArgs())
+                .withJvmArgs(jvmArgs)
                 .command();
         String options = String.join(" ", command.subList(1, command.lastIndexOf("-cp")));
         return options
@@ -105,7 +105,7 @@ public final class CompareConditions {
                         : ", without an application class archive");
     }
 
-    private static String text(String format, Object... values) {
+    static String text(String format, Object... values) {
         return String.format(Locale.ROOT, format, values);
     }
 }

@@ -58,7 +58,7 @@ final class JraftEndpoint implements PeerEndpoint {
         return call('T', new byte[] {(byte) server});
     }
 
-    private synchronized CompletableFuture<byte[]> call(char operation, byte[] body) {
+    synchronized CompletableFuture<byte[]> call(char operation, byte[] body) {
         try {
             if (pipeline.isEmpty() || pipeline.get().socket.isClosed()) {
                 pipeline = Optional.of(new Pipeline(new Socket("127.0.0.1", port)));

@@ -19,17 +19,17 @@ import org.slf4j.LoggerFactory;
  * Sends each request straight to the leader. After a failure, all requests wait for one shared search, so that retries do not take
  * CPU time from the election.
  */
-final class LeaderFollowingClient implements KeyValueCluster {
+final class LeaderFollowingClient<E extends PeerEndpoint> implements KeyValueCluster {
     private static final Logger log = LoggerFactory.getLogger(LeaderFollowingClient.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final long POLL_MILLIS = 2;
 
-    private final List<? extends PeerEndpoint> servers;
+    private final List<E> servers;
     private final ScheduledExecutorService timer =
             Executors.newSingleThreadScheduledExecutor(DaemonThreads.named("leader-search"));
     private volatile CompletableFuture<Integer> leader = CompletableFuture.completedFuture(0);
 
-    LeaderFollowingClient(List<? extends PeerEndpoint> servers) {
+    LeaderFollowingClient(List<E> servers) {
         this.servers = List.copyOf(servers);
     }
 
@@ -43,14 +43,13 @@ final class LeaderFollowingClient implements KeyValueCluster {
         return call(server -> server.get(key));
     }
 
-    private <T> CompletableFuture<T> call(Function<PeerEndpoint, CompletableFuture<T>> request) {
+    <T> CompletableFuture<T> call(Function<E, CompletableFuture<T>> request) {
         CompletableFuture<T> result = new CompletableFuture<>();
         attempt(request, result, System.nanoTime() + TIMEOUT.toNanos());
         return result;
     }
 
-    private <T> void attempt(
-            Function<PeerEndpoint, CompletableFuture<T>> request, CompletableFuture<T> result, long deadline) {
+    private <T> void attempt(Function<E, CompletableFuture<T>> request, CompletableFuture<T> result, long deadline) {
         CompletableFuture<Integer> tried = leader;
         tried.thenCompose(server -> request.apply(servers.get(server))).whenComplete((value, failure) -> {
             if (failure == null) {

@@ -2,6 +2,7 @@ package io.quorate.cli.bench.peer;
 
 import static io.quorate.cli.bench.system.KeyValueCluster.SERVERS;
 
+import io.quorate.cli.bench.system.CommandCluster;
 import io.quorate.cli.bench.system.KeyValueCluster;
 import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.local.NodeProcesses;
@@ -45,6 +46,12 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
         }
     }
 
+    /** Whether a build of the module bench/peers is recent enough to run the ledger. */
+    public static boolean jraftHasLedger(Path build) throws IOException {
+        return jraftVersion(build).isPresent()
+                && Files.exists(build.resolve("classes/io/quorate/peers/jraft/LedgerStore.class"));
+    }
+
     /** The version of the etcd on the PATH, or empty if there is none. */
     public static Optional<String> etcdVersion() throws IOException {
         if (Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
@@ -58,6 +65,15 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
     }
 
     public KeyValueCluster jraft(Path build, List<String> jvmArgs, String stateMachine)
+            throws IOException, InterruptedException {
+        return startJraft(build, jvmArgs, stateMachine);
+    }
+
+    public CommandCluster jraftLedger(Path build, List<String> jvmArgs) throws IOException, InterruptedException {
+        return new JraftCommands(startJraft(build, jvmArgs, "ledger"), this);
+    }
+
+    private LeaderFollowingClient<JraftEndpoint> startJraft(Path build, List<String> jvmArgs, String stateMachine)
             throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.pick(2 * SERVERS);
         String raftPorts = ports.stream().skip(SERVERS).map(String::valueOf).collect(Collectors.joining(","));
@@ -75,7 +91,7 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
             endpoints.add(new JraftEndpoint(ports.get(server)));
         }
         awaitListening(ports);
-        return new LeaderFollowingClient(endpoints);
+        return new LeaderFollowingClient<>(endpoints);
     }
 
     /** The servers end when the calling thread does, even if this process is killed. */
@@ -114,7 +130,7 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
                     new EtcdEndpoint(network.host(server), ports.get(server), network.clientTls(), endpoints::get));
         }
         awaitListening(ports);
-        return new LeaderFollowingClient(endpoints);
+        return new LeaderFollowingClient<>(endpoints);
     }
 
     private static List<String> etcdTls(TlsFiles files) {
@@ -143,7 +159,7 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
         return NodeProcesses.name(server + 1);
     }
 
-    private String data(int server) {
+    String data(int server) {
         return processes.directory().resolve(name(server) + "-data").toString();
     }
 }

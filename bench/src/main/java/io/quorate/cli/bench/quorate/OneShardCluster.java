@@ -5,6 +5,7 @@ import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -40,7 +41,7 @@ public final class OneShardCluster implements KeyValueCluster {
         this.target = new ShardsTarget(List.of(client.shard(SHARD)));
     }
 
-    /** @param application {@code kv}, {@code none} or {@code memory} */
+    /** @param application {@code kv}, {@code none}, {@code memory} or the ledger's name */
     public static OneShardCluster start(
             ProcessCluster processes, List<String> jvmArgs, String settings, Consensus consensus, String application)
             throws IOException, InterruptedException {
@@ -104,6 +105,10 @@ public final class OneShardCluster implements KeyValueCluster {
 
     public void transferOrFail(int server) {
         admin.typed().transferLeadership(SHARD, new NodeId(NodeProcesses.name(server + 1)));
+    }
+
+    ShardClient shard() {
+        return target.shards().get(0);
     }
 
     public NodeProcesses nodes() {

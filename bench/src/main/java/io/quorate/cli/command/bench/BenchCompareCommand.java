@@ -8,11 +8,15 @@ import io.quorate.cli.bench.compare.CompareResult;
 import io.quorate.cli.bench.compare.CompareTrial;
 import io.quorate.cli.bench.compare.ComparedState;
 import io.quorate.cli.bench.compare.ComparedSystem;
+import io.quorate.cli.bench.compare.LedgerComparison;
+import io.quorate.cli.bench.compare.LedgerPlan;
+import io.quorate.cli.bench.compare.LedgerResult;
 import io.quorate.cli.bench.compare.TrialResult;
 import io.quorate.cli.bench.peer.PeerServers;
 import io.quorate.cli.bench.report.ColdStartPlot;
 import io.quorate.cli.bench.report.ComparePage;
 import io.quorate.cli.bench.report.CompareTables;
+import io.quorate.cli.bench.report.LedgerReport;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
@@ -44,12 +48,16 @@ import picocli.CommandLine.Spec;
             "For each system and state machine, three new servers go through the phases in about three minutes. The report states what still"
                     + " differs between the systems. The command fails if a system does not finish, loses an acknowledged write, or reads a wrong value.",
             "",
+            "With --ledger, each system instead holds a ledger of that size, and transfers between its accounts are measured. The systems are"
+                    + " filled once and then take turns, so all nine servers need memory and disk at once. A wrong final sum fails the command.",
+            "",
             "SOFAJRaft is not part of the distribution. Build its server in a source tree with '"
                     + BenchCompareCommand.BUILD + "'. etcd is taken from the PATH."
         },
         sortOptions = false,
         footer = {
             "  quorate bench compare --json compare.json --html compare.html",
+            "  quorate bench compare --ledger 2GiB --rounds 3",
             "  quorate bench compare --state-machines rocksdb --phases cold --cold 180s --svg cold.svg",
             "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one",
             "  quorate bench compare --state-machines rocksdb --phases cold,warm,256,one,reads,idle --rounds 3"
@@ -59,6 +67,22 @@ final class BenchCompareCommand implements Callable<Integer> {
 
     private static final List<ComparedSystem> DEFAULT_SYSTEMS =
             List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT, ComparedSystem.ETCD);
+
+    private static final List<String> LEDGER_OPTIONS = List.of("--warmup", "--lead-in");
+    private static final List<String> PHASE_OPTIONS = List.of(
+            "--state-machines",
+            "--phases",
+            "--cold",
+            "--warmup-max",
+            "--steady-compiling",
+            "--settle",
+            "--keys",
+            "--transfers",
+            "--kills",
+            "--kill-interval",
+            "--tls",
+            "--round-trip",
+            "--svg");
 
     @Spec
     private CommandSpec spec;
@@ -104,7 +128,7 @@ final class BenchCompareCommand implements Callable<Integer> {
             defaultValue = "15s",
             converter = Converters.Time.class,
             description =
-                    "How long each later load and the idle measurement last; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+                    "How long each later load, the idle measurement and each window of --ledger last; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration duration;
 
     @Option(
@@ -213,6 +237,32 @@ final class BenchCompareCommand implements Callable<Integer> {
                     "Plot the cold phase's throughput with the first state machine to this file. Default: none is written.")
     private Path svgFile;
 
+    @Option(
+            names = "--ledger",
+            paramLabel = "SIZE",
+            converter = Converters.StateSize.class,
+            description =
+                    "Measure a ledger with this much state on each server, such as 2GiB, on raft, paxos and sofajraft. Default: the phases run instead.")
+    private Long ledgerBytes;
+
+    @Option(
+            names = "--warmup",
+            paramLabel = "TIME",
+            defaultValue = "60s",
+            converter = Converters.Time.class,
+            description =
+                    "With --ledger, the unmeasured load after the fill; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration warmup;
+
+    @Option(
+            names = "--lead-in",
+            paramLabel = "TIME",
+            defaultValue = "5s",
+            converter = Converters.Time.class,
+            description =
+                    "With --ledger, the unmeasured load before each window; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
+    private Duration leadIn;
+
     @Mixin
     private ReportOutput output;
 
@@ -231,6 +281,10 @@ final class BenchCompareCommand implements Callable<Integer> {
         refuseIf(
                 peerElection.toMillis() < 100 || peerElection.toMillis() > 30_000,
                 "--peer-election-timeout must be from 100ms to 30s, but is " + peerElection.toMillis() + "ms");
+        if (ledgerBytes != null) {
+            return compareLedgers();
+        }
+        refuseOptions(LEDGER_OPTIONS, " needs --ledger");
         refuseIf(phases.isEmpty() || stateMachines.isEmpty(), "--phases and --state-machines each need a name");
         refuseIf(
                 systems.contains(ComparedSystem.ETCD) && !stateMachines.contains(ComparedState.ROCKSDB),
@@ -258,6 +312,32 @@ final class BenchCompareCommand implements Callable<Integer> {
                 Files.writeString(svgFile, ColdStartPlot.svg(result));
             }
         }
+        return (result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED).status();
+    }
+
+    private int compareLedgers() throws IOException, InterruptedException {
+        refuseOptions(PHASE_OPTIONS, " does not apply to --ledger");
+        refuseIf(!LedgerComparison.SYSTEMS.containsAll(systems), "--ledger runs only on raft, paxos and sofajraft");
+        List<ComparedSystem> chosen = systems.isEmpty()
+                ? LedgerComparison.SYSTEMS
+                : systems.stream().distinct().toList();
+        refuseIf(
+                chosen.contains(ComparedSystem.SOFAJRAFT) && !PeerServers.jraftHasLedger(peers),
+                "there is no SOFAJRaft server with the ledger in " + peers + "; build it with '" + BUILD
+                        + "', or pass --systems raft,paxos");
+        LedgerPlan plan = new LedgerPlan(
+                ledgerBytes,
+                rounds,
+                warmup.toMillis(),
+                leadIn.toMillis(),
+                duration.toMillis(),
+                peerElection.toMillis(),
+                nodes.arguments(),
+                quorateJvmArgs,
+                peers.toAbsolutePath().toString());
+        LedgerResult result = new LedgerComparison(plan, output::progress)
+                .run(chosen, system -> nodes.launch(system + "-ledger").processes(), machine());
+        output.print(LedgerReport.text(result), Output.toJson(result), () -> LedgerReport.html(result));
         return (result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED).status();
     }
 
@@ -302,12 +382,7 @@ final class BenchCompareCommand implements Callable<Integer> {
         for (int round = 1; round <= rounds; round++) {
             results.add(runRound(plan, chosen, round));
         }
-        return new CompareResult(
-                startedAt,
-                Benchmark.machine() + ", " + Benchmark.storage(nodes.directory()),
-                plan,
-                results,
-                conditions);
+        return new CompareResult(startedAt, machine(), plan, results, conditions);
     }
 
     private List<TrialResult> runRound(ComparePlan plan, List<ComparedSystem> chosen, int round)
@@ -343,6 +418,15 @@ final class BenchCompareCommand implements Callable<Integer> {
             missing.put(ComparedSystem.ETCD, "there is no etcd on the PATH");
         }
         return missing;
+    }
+
+    private String machine() throws IOException {
+        return Benchmark.machine() + ", " + Benchmark.storage(nodes.directory());
+    }
+
+    private void refuseOptions(List<String> options, String reason) {
+        options.forEach(
+                option -> refuseIf(spec.commandLine().getParseResult().hasMatchedOption(option), option + reason));
     }
 
     private void refuseIf(boolean wrong, String message) {

@@ -166,6 +166,14 @@ public final class Converters {
         }
     }
 
+    /** The size of a benchmark's state, from 1 MiB to 1 TiB. */
+    public static final class StateSize implements ITypeConverter<Long> {
+        @Override
+        public Long convert(String text) {
+            return parsed(SizeText.within(1 << 20, 1L << 40), text);
+        }
+    }
+
     /** An LSN from 1 on. */
     public static final class Position implements ITypeConverter<Lsn> {
         @Override

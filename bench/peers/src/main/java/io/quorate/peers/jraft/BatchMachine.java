@@ -15,21 +15,26 @@ import java.util.List;
 import java.util.Optional;
 import org.rocksdb.RocksDBException;
 
-/** Applies all committed puts in one batch, and then acknowledges them. Without a store, it only acknowledges them. */
-final class PutMachine extends StateMachineAdapter {
-    private final Optional<PutStore> store;
+/** Applies all committed commands in one batch, and then acknowledges them. Without a store, it only acknowledges them. */
+final class BatchMachine extends StateMachineAdapter {
+    private static final int MAX_BATCH_COMMANDS = 4096;
+
+    private final Optional<RocksStore> store;
     private final List<PendingPut> applied = new ArrayList<>();
 
-    PutMachine(Optional<PutStore> store) {
+    BatchMachine(Optional<RocksStore> store) {
         this.store = store;
     }
 
     @Override
     public void onApply(Iterator entries) {
         try {
-            for (; entries.hasNext(); entries.next()) {
+            for (long count = 1; entries.hasNext(); entries.next(), count++) {
                 if (store.isPresent()) {
-                    store.get().add(entries.getData().duplicate());
+                    store.get().add(entries.getIndex(), entries.getData().duplicate());
+                    if (count % MAX_BATCH_COMMANDS == 0) {
+                        store.get().write();
+                    }
                 }
                 if (entries.done() instanceof PendingPut put) {
                     applied.add(put);
@@ -38,7 +43,7 @@ final class PutMachine extends StateMachineAdapter {
             if (store.isPresent()) {
                 store.get().write();
             }
-        } catch (RocksDBException e) {
+        } catch (RocksDBException | RuntimeException e) {
             JraftServer.halt(e);
         }
         for (int i = 0; i < applied.size(); i++) {
@@ -48,11 +53,11 @@ final class PutMachine extends StateMachineAdapter {
         applied.clear();
     }
 
-    Optional<byte[]> get(byte[] key) {
-        return store.flatMap(state -> state.get(key));
+    Optional<byte[]> query(byte[] query) {
+        return store.flatMap(state -> state.query(query));
     }
 
-    /** Does not hold up apply. The snapshot may therefore contain later puts, which a replay repeats without harm. */
+    /** Does not hold up apply. The snapshot may therefore contain later commands, whose replay the store must tolerate. */
     @Override
     public void onSnapshotSave(SnapshotWriter writer, Closure done) {
         new Thread(() -> save(writer, done), "snapshot").start();

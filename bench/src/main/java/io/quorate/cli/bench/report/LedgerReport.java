@@ -1,0 +1,105 @@
+package io.quorate.cli.bench.report;
+
+import io.quorate.cli.bench.compare.LedgerResult;
+import io.quorate.cli.bench.measure.PutFigures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToDoubleFunction;
+
+/** A comparison on the ledger, as text or as an HTML page. */
+public final class LedgerReport extends ReportPage {
+    private static final String LEGEND =
+            "Ratios in brackets are to SOFAJRaft. Sizes are those of the leader's tables, without its memtables. CPU is in microseconds"
+                    + " per transfer: of the three servers, of the client, and the JIT compilers' part of both. Noise is the cores that other processes used.";
+
+    private final LedgerResult result;
+
+    private LedgerReport(LedgerResult result) {
+        this.result = result;
+    }
+
+    public static String text(LedgerResult result) {
+        LedgerReport report = new LedgerReport(result);
+        List<String> parts = new ArrayList<>(List.of(
+                result.machine(), TextReport.table(report.medians()), TextReport.table(report.rounds()), LEGEND));
+        parts.add("- " + String.join("\n- ", result.conditions()));
+        parts.addAll(result.problems());
+        return String.join("\n\n", parts);
+    }
+
+    public static String html(LedgerResult result) {
+        return new LedgerReport(result).render("Quorate bench: ledger");
+    }
+
+    @Override
+    void write() {
+        page.element("h1", "A replicated ledger, system by system");
+        page.element("p", result.startedAt() + ", " + result.machine(), "class", "muted");
+        result.problems()
+                .forEach(problem -> page.open("p").element("strong", problem).close("p"));
+        table(medians());
+        table(rounds());
+        page.element("p", LEGEND, "class", "muted");
+        page.element("h2", "Method and remaining differences").open("ul");
+        result.conditions().forEach(condition -> page.element("li", condition));
+        page.close("ul");
+    }
+
+    private List<List<String>> medians() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("system", "transfers/s", "p99 ms", "filled size", "final size", "checked"));
+        for (LedgerResult.Trial trial : result.trials()) {
+            rows.add(List.of(
+                    trial.system().toString(),
+                    Figures.count(trial.perSecond()) + ratio(trial, LedgerResult.Ratios::perSecond),
+                    Figures.millis(trial.p99Millis()) + ratio(trial, LedgerResult.Ratios::p99Millis),
+                    Figures.bytes(trial.filledBytes()),
+                    Figures.bytes(trial.finalBytes()),
+                    trial.checked()));
+        }
+        return rows;
+    }
+
+    private String ratio(LedgerResult.Trial trial, ToDoubleFunction<LedgerResult.Ratios> figure) {
+        return Optional.ofNullable(result.ratiosToSofajraft().get(trial.system()))
+                .map(ratios -> " (" + Figures.ratio(figure.applyAsDouble(ratios)) + ")")
+                .orElse("");
+    }
+
+    private List<List<String>> rounds() {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of(
+                "system",
+                "round",
+                "transfers/s",
+                "p50 ms",
+                "p99 ms",
+                "server CPU",
+                "client",
+                "JIT",
+                "noise",
+                "resume s",
+                "leader"));
+        for (LedgerResult.Trial trial : result.trials()) {
+            int number = 0;
+            for (LedgerResult.Round round : trial.rounds()) {
+                PutFigures figures = round.figures();
+                rows.add(List.of(
+                        trial.system().toString(),
+                        String.valueOf(++number),
+                        Figures.count(figures.perSecond()),
+                        Figures.millis(figures.p50Millis()),
+                        Figures.millis(figures.p99Millis()),
+                        Figures.count(figures.serverCpuMicros()),
+                        Figures.count(figures.clientCpuMicros()),
+                        Figures.count(figures.compilerCpuMicros()),
+                        Figures.cores(figures.otherCores()),
+                        String.format(Locale.ROOT, "%.1f", round.resumeSeconds()),
+                        round.sameLeader() ? "same" : "changed"));
+            }
+        }
+        return rows;
+    }
+}
