@@ -144,7 +144,8 @@ class BenchServiceTest {
     @Test
     void anExistingShardNeedsConfirmationAndStays() {
         cluster.run("shards create orders --replicas 1");
-        String empty = cluster.run("kv scan orders --limit 1 --encoding hex");
+        String scan = "kv scan orders --limit 1 --key-encoding hex --value-encoding hex";
+        String empty = cluster.run(scan);
 
         assertThat(cluster.expect(ExitCode.USAGE, "bench read --shard orders --json")
                         .out())
@@ -153,10 +154,10 @@ class BenchServiceTest {
                         .err())
                 .contains("has application 'kv'");
         cluster.expect(ExitCode.NOT_FOUND, "bench append --shard absent --yes");
-        assertThat(cluster.run("kv scan orders --limit 1 --encoding hex")).isEqualTo(empty);
+        assertThat(cluster.run(scan)).isEqualTo(empty);
 
         cluster.run("bench append --shard orders --yes" + BRIEFLY);
-        assertThat(cluster.run("kv scan orders --limit 1 --encoding hex")).isNotEqualTo(empty);
+        assertThat(cluster.run(scan)).isNotEqualTo(empty);
     }
 
     @Test
