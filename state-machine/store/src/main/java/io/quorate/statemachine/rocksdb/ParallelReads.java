@@ -31,7 +31,7 @@ public final class ParallelReads {
     /** RocksDB looks up this many keys together. */
     private static final int CHUNK_KEYS = 32;
 
-    private static final int SLOW_CHUNK_KEYS = 4;
+    private static final int SLOW_CHUNK_KEYS = 8;
     private static final long CHUNK_BYTES = 256 << 10;
     /** A read from memory is faster than this, and one from a disk is slower. */
     private static final long SLOW_NANOS_PER_KEY = 60_000;
@@ -54,7 +54,8 @@ public final class ParallelReads {
         int chunkKeys = blobs ? 1 : slow ? Math.min(SLOW_CHUNK_KEYS, 1 + keys.size() / MAX_READERS) : CHUNK_KEYS;
         int helpers = slow ? (keys.size() - 1) / chunkKeys : Math.min(PROCESSORS, keys.size() / CHUNK_KEYS) - 1;
         try (ReadOptions options = new ReadOptions().setValueSizeSoftLimit(blobs ? Long.MAX_VALUE : CHUNK_BYTES)) {
-            Fetch fetch = new Fetch(keys, chunkKeys, options);
+            // Neighbouring keys share tables and partitions of filters.
+            Fetch fetch = new Fetch(keys.stream().sorted().toList(), chunkKeys, options);
             try {
                 for (int i = 0; i < Math.min(helpers, MAX_READERS); i++) {
                     readers.execute(fetch::work);
