@@ -162,6 +162,9 @@ class BenchServiceTest {
 
     @Test
     void aClusterWithoutTheApplicationRefuses() {
+        assertThat(cluster.expect(ExitCode.REFUSED, "bench append" + LEDGER + BRIEFLY)
+                        .err())
+                .contains("only 1 of 3 replicas");
         assertThat(cluster.expect(ExitCode.REFUSED, "bench append --replicas 1 --workload " + jar)
                         .err())
                 .contains("no application 'stock'", "'applications'");

@@ -2,6 +2,8 @@ package io.quorate.cli.bench.quorate;
 
 import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardDescriptor;
 import java.util.ArrayList;
@@ -52,7 +54,15 @@ public final class ClusterDeployment implements Deployment {
         ScratchShard scratch = new ScratchShard(cluster, progress);
         scratchShards.add(scratch);
         try {
-            return connect(scratch.create(application, replicas, consensus), scratch::close);
+            ShardDescriptor shard = scratch.create(application, replicas, consensus);
+            int placed = shard.peers().size();
+            if (placed < replicas) {
+                throw new CommandFailure(
+                        ExitCode.REFUSED,
+                        "the cluster can place only " + placed + " of " + replicas + " replicas; pass --replicas "
+                                + placed);
+            }
+            return connect(shard, scratch::close);
         } catch (RuntimeException e) {
             scratch.close();
             throw e;
