@@ -123,16 +123,21 @@ public final class HostSpace {
         CompletableFuture<Void> wait = store.compactAfterDeletions(
                 executors.background(), executors.compactions(), () -> disk.spareBytes() / 2);
         postponed.put(wait, () -> disk.isFull() || schedule.isUrgent(pendingBytes.getAsLong()));
-        wait.thenRun(() -> {
+        report(replica, schedule, wait.thenCompose(ended -> {
             postponed.remove(wait);
-            checkpoint(replica, schedule);
-        });
+            return replica.checkpoint(ShardCheckpoints.PATIENCE);
+        }));
     }
 
     CompletableFuture<Lsn> checkpoint(HostedShard replica, CheckpointSchedule schedule) {
-        return replica.checkpoint(ShardCheckpoints.PATIENCE).whenComplete((lsn, failure) -> {
-            if (failure != null) {
-                ShardId shard = replica.descriptor().shard();
+        return report(replica, schedule, replica.checkpoint(ShardCheckpoints.PATIENCE));
+    }
+
+    private CompletableFuture<Lsn> report(
+            HostedShard replica, CheckpointSchedule schedule, CompletableFuture<Lsn> checkpoint) {
+        return checkpoint.whenComplete((lsn, failure) -> {
+            ShardId shard = replica.descriptor().shard();
+            if (failure != null && served.replica(shard).equals(Optional.of(replica))) {
                 log.warn("[{}/{}] checkpoint failed; tried again later", self, shard, failure);
             }
             schedule.finished(failure == null);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -20,8 +21,11 @@ public final class StoreUpkeep {
     private static final Logger log = LoggerFactory.getLogger(StoreUpkeep.class);
     /** Deletions may continue during a compaction, but must not keep the node's thread for one shard. */
     private static final int MAX_ROUNDS = 4;
+    /** Another checkpoint may link the old tables during the compaction. Only a later one can then replace it. */
+    private static final int CHECKPOINTS_AFTER_DELETIONS = 3;
 
     private final CheckpointStorage checkpoints;
+    private final AtomicInteger checkpointsLeft = new AtomicInteger();
     private volatile Optional<ManagedStore> store = Optional.empty();
     /** Without a node, the thread that applies does all the reading. */
     private volatile Executor readers = task -> {};
@@ -74,7 +78,9 @@ public final class StoreUpkeep {
         store.filter(open -> compaction.isDone())
                 .ifPresent(open -> compaction = CompletableFuture.supplyAsync(open::mayBeSparse, quick)
                         .thenCompose(sparse -> {
-                            checkpoints.setAfterDeletions(sparse);
+                            int left = checkpointsLeft.updateAndGet(
+                                    before -> sparse ? CHECKPOINTS_AFTER_DELETIONS : Math.max(0, before - 1));
+                            checkpoints.setAfterDeletions(left > 0);
                             return sparse
                                     ? CompletableFuture.runAsync(() -> compact(open, roomBytes), slow)
                                     : CompletableFuture.completedFuture(null);

@@ -1,0 +1,66 @@
+package io.quorate.statemachine.shard.apply;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class StoreUpkeepTest {
+    @TempDir
+    private Path directory;
+
+    private long index;
+
+    private void write(StateStore store, int rows, Optional<Bytes> value) {
+        StateBatch batch = new StateBatch();
+        for (int row = 0; row < rows; row++) {
+            Bytes key = Bytes.utf8("k" + row);
+            value.ifPresentOrElse(
+                    bytes -> batch.put(Keyspace.USER, key, bytes), () -> batch.delete(Keyspace.USER, key));
+        }
+        store.write(batch, new Position(new Lsn(++index), 1, index, 0));
+    }
+
+    private static void checkpoint(StateStore store, CheckpointStorage storage) throws IOException {
+        Path staging = storage.prepareStaging();
+        storage.publish(staging, store.checkpoint(staging));
+        storage.reload();
+        storage.deleteOld();
+    }
+
+    @Test
+    void aCheckpointThatOvertookTheCompactionGoesAfterTheNextWrite() throws IOException {
+        CheckpointStorage storage = new CheckpointStorage(directory.resolve("checkpoints"));
+        StoreUpkeep upkeep = new StoreUpkeep(storage);
+        try (RocksDbStateStoreFactory stores = RocksDbStateStoreFactory.lan();
+                StateStore store = stores.open(directory.resolve("live"), Optional.empty())) {
+            upkeep.opened(store);
+            write(store, 100, Optional.of(Bytes.wrap(new byte[150_000])));
+            checkpoint(store, storage);
+            write(store, 100, Optional.empty());
+            checkpoint(store, storage);
+            List<Integer> kept = new ArrayList<>();
+            for (int round = 0; round < 3; round++) {
+                upkeep.compactAfterDeletions(Runnable::run, Runnable::run, () -> Long.MAX_VALUE)
+                        .join();
+                checkpoint(store, storage);
+                kept.add(storage.list().size());
+                write(store, 1, Optional.of(Bytes.EMPTY));
+            }
+            assertThat(kept).containsExactly(2, 1, 2);
+            assertThat(storage.newestBytes()).isLessThan(1_000_000);
+        }
+    }
+}
