@@ -103,6 +103,34 @@ public record NodeExecutors(
                 cold,
                 journals,
                 threads.cachedPool("read-callback", Stop.INTERRUPT),
+                threads);
+    }
+
+    /** Takes the pools for the stores from {@code threads}. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
+    public NodeExecutors(
+            ScheduledExecutorService scheduler,
+            ScheduledExecutorService heartbeats,
+            ExecutorService workers,
+            SubmissionTurns submissions,
+            ExecutorService queries,
+            ExecutorService background,
+            ExecutorService readers,
+            ExecutorService cold,
+            ExecutorService journals,
+            ExecutorService callbacks,
+            ThreadOwner threads) {
+        this(
+                scheduler,
+                heartbeats,
+                workers,
+                submissions,
+                queries,
+                background,
+                readers,
+                cold,
+                journals,
+                callbacks,
                 prefetchPool("prefetch", threads),
                 threads.pool("compaction", 1, Stop.INTERRUPT),
                 threads);
