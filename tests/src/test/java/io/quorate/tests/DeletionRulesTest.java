@@ -117,7 +117,8 @@ class DeletionRulesTest {
                         "MultiMasterRebuild",
                         "PreloadTable",
                         "ReplicaCopy",
-                        "ReplicaChecks",
+                        "CheckpointScrub",
+                        "Scrubber",
                         "ReplicaRecovery",
                         "ShardLives");
     }

@@ -1,6 +1,7 @@
 package io.quorate.gossip.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.gossip.replication.LogRange;
@@ -248,6 +249,18 @@ class ReplicaLogTest {
         List<WriteBatch> saved = new ArrayList<>();
         assertThat(ReplicaLog.readIntact(disk, saved::add)).contains(" is damaged (" + name);
         assertThat(saved).isNotEmpty().isEqualTo(all.subList(1, all.size()));
+    }
+
+    @Test
+    void aScrubSkipsASegmentThatIsPurgedMeanwhile() throws IOException {
+        SimulatedDisk disk = filled();
+        List<String> names = segments(disk);
+        List<Long> sizes = new ArrayList<>();
+        LogCheck.scrub(disk, bytes -> {
+            sizes.add(bytes);
+            assertThatCode(() -> disk.delete(names.get(1))).doesNotThrowAnyException();
+        });
+        assertThat(sizes).hasSize(names.size() - 2);
     }
 
     @Test

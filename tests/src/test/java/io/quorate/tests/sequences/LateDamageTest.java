@@ -8,6 +8,7 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -74,6 +75,11 @@ class LateDamageTest {
                 .orElseThrow();
     }
 
+    private Bookmark bookmark(String shard) {
+        return new Bookmark(
+                victim.directory.resolve("shards/" + cluster.shards.get(shard).groupId() + ".scrub"));
+    }
+
     private static String damage(Machine node, String shard) {
         return node.call("status", DescriptorJson.object())
                 .orElseThrow()
@@ -104,6 +110,9 @@ class LateDamageTest {
         byte[] table = Files.readAllBytes(file("footer", "sst"));
         table[table.length - 1] ^= 1;
         Files.write(file("footer", "sst"), table);
+        bookmark("raft").write(Bytes.utf8("000001"));
+        bookmark("paxos").write(Bytes.utf8(file("paxos", "blob").getFileName().toString()));
+        Files.writeString(bookmark("gossip").file(), "damaged");
 
         cluster.start(cluster.nodes);
         assertThat(victim.replica("footer")).isEmpty();

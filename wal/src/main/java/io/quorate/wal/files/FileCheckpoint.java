@@ -15,6 +15,8 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
@@ -91,6 +93,35 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
 
     /** The same, and reports the size of each file that it has read. */
     public static FileCheckpoint verified(Path directory, LongConsumer bytesRead) throws IOException {
+        Manifest manifest = readManifest(directory);
+        manifest.rows().verify(directory.resolve(ROWS));
+        FileCheckpoint checkpoint = manifest.checkpoint();
+        for (int file : checkpoint.stored()) {
+            checkpoint.files.items().get(file).verify(checkpoint.place(file));
+            bytesRead.accept(checkpoint.files.items().get(file).sizeBytes());
+        }
+        return checkpoint;
+    }
+
+    /**
+     * Reads only the manifest, and returns the files that it describes, each with its path in the directory. Their numbers change from one
+     * checkpoint to the next, so the keys are names that do not.
+     */
+    public static Map<String, FileList.Item> storedFiles(Path directory) throws IOException {
+        Manifest manifest = readManifest(directory);
+        FileCheckpoint checkpoint = manifest.checkpoint();
+        Map<String, FileList.Item> stored = new HashMap<>(Map.of(ROWS, manifest.rows()));
+        for (int file : checkpoint.stored()) {
+            FileList.Item item = checkpoint.files.items().get(file);
+            String place = checkpoint.place(file).getFileName().toString();
+            stored.put("files/" + item.path(), new FileList.Item(place, item.sizeBytes(), item.crc32c()));
+        }
+        return stored;
+    }
+
+    private record Manifest(FileList.Item rows, FileCheckpoint checkpoint) {}
+
+    private static Manifest readManifest(Path directory) throws IOException {
         if (!isIn(directory) && hasPartsIn(directory)) {
             throw DiskErrors.damage(directory.resolve(MANIFEST) + " is missing: the checkpoint is incomplete");
         }
@@ -102,14 +133,10 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
         }
         String what = manifest.toString();
         Decoder in = new Decoder(what, Decoder.verified(what, Bytes.wrap(Files.readAllBytes(manifest)))).version(1);
-        new FileList.Item(ROWS, in.u64(), in.i32()).verify(directory.resolve(ROWS));
+        FileList.Item rows = new FileList.Item(ROWS, in.u64(), in.i32());
         FileCheckpoint checkpoint = new FileCheckpoint(directory, in.bytes32(), FileList.decode(in.bytes32()));
         in.end();
-        for (int file : checkpoint.stored()) {
-            checkpoint.files.items().get(file).verify(checkpoint.place(file));
-            bytesRead.accept(checkpoint.files.items().get(file).sizeBytes());
-        }
-        return checkpoint;
+        return new Manifest(rows, checkpoint);
     }
 
     public void readRows(RowSink sink) throws IOException {

@@ -7,6 +7,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -57,12 +58,21 @@ public final class LogCheck {
                 : Optional.of("the log ends with entry " + lastLsn + ", but its checkpoint is at " + checkpoint);
     }
 
-    /** Checks all segments but the last, so the log may be open. Reports the size of each, and fails at the first damaged one. */
+    /**
+     * Checks all segments but the last, so the log may be open. Reports the size of each, skips those that are deleted meanwhile, and fails at
+     * the first damaged one.
+     */
     public static void scrub(Directory directory, LongConsumer bytesRead) throws IOException {
         LogCheck check = new LogCheck(directory);
         List<String> names = segments(directory);
         for (int i = 0; i + 1 < names.size(); i++) {
-            SegmentReport report = check.segment(names.get(i), false);
+            SegmentReport report;
+            try {
+                report = check.segment(names.get(i), false);
+            } catch (NoSuchFileException purged) {
+                check.before = Optional.empty();
+                continue;
+            }
             if (report.damage().isPresent()) {
                 throw DiskErrors.damage(
                         directory.pathOf(names.get(i)) + ": " + report.damage().get());

@@ -60,7 +60,7 @@ final class CheckpointReader {
         return isImmutable(file.name()) && file.sizeBytes() > SMALL_BYTES;
     }
 
-    private static CheckpointManifest readManifest(Path directory) {
+    static CheckpointManifest readManifest(Path directory) {
         Path file = directory.resolve(CheckpointManifest.FILE_NAME);
         if (!Files.isRegularFile(file)) {
             throw StoreErrors.damaged(file, "is missing: this is no complete checkpoint");
@@ -74,7 +74,7 @@ final class CheckpointReader {
         }
     }
 
-    private static void verify(Path path, FileEntry expected, boolean readsContent, DirectIo io) {
+    static void verify(Path path, FileEntry expected, boolean readsContent, DirectIo io) {
         try {
             if (!Files.isRegularFile(path)) {
                 throw StoreErrors.damaged(path, "is missing");

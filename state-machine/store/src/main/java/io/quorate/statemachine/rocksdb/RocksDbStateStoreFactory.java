@@ -110,6 +110,10 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
                 () -> reporting.apply(reopen(directory, position, inherited, false)));
     }
 
+    DirectIo io() {
+        return shared.io();
+    }
+
     private CheckpointReader verified(Path checkpoint) {
         return CheckpointReader.verify(checkpoint, shared.io());
     }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.scan;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -64,13 +65,17 @@ final class LogInspector {
         checkEnd(segments);
     }
 
-    /** Checks only the closed segments, so the log may be in use. */
+    /** Checks only the closed segments, so the log may be in use. Skips those that are purged meanwhile. */
     void inspectClosed(LongConsumer progress) throws IOException {
         List<SegmentName> segments = list();
         for (SegmentName segment : segments.subList(leftOverFromPurge(segments), segments.size())) {
             if (!segment.open()) {
                 long before = bytesRead;
-                check(segment, segment.end() + 1);
+                try {
+                    check(segment, segment.end() + 1);
+                } catch (NoSuchFileException purged) {
+                    continue;
+                }
                 progress.accept(bytesRead - before);
             }
         }

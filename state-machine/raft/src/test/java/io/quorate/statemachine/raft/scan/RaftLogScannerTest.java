@@ -223,6 +223,17 @@ class RaftLogScannerTest {
     }
 
     @Test
+    void aScrubGoesOnAfterASegmentThatIsPurgedMeanwhile() throws IOException {
+        List<SegmentName> segments = log.segments();
+        List<Long> sizes = new ArrayList<>();
+        RaftLogScanner.scrub(log.groupDirectory(), BOUNDS, bytes -> {
+            sizes.add(bytes);
+            segments.subList(0, 2).forEach(purged -> log.file(purged).toFile().delete());
+        });
+        assertThat(sizes).hasSize(segments.size() - 2).hasSizeGreaterThan(1);
+    }
+
+    @Test
     void closedSegmentsMustBeWhole() throws IOException {
         SegmentName closed = log.segments().get(1);
         byte[] bytes = log.read(closed);

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
  *   IDLE                   the idle time of each shard ({@link IdleTimeFile})
  *   shards/GROUP.marks     entries of it that are held or skipped ({@link io.quorate.statemachine.shard.apply.EntryMarks})
  *   shards/GROUP.applied   the newest applied batch; GROUP.differs marks a disputed state ({@link ReplicaComparisons})
+ *   shards/GROUP.scrub     the last file that an unfinished scrub has read ({@link CheckpointScrub})
  *   shards/NAME.damaged    why a replica awaits its repair; NAME.aside: why it is being set aside ({@link DamageRecords})
  *   raft/GROUP/            Ratis: log, vote, and sm/checkpoint.TERM_INDEX; purged/ has segments whose space is being freed
  *   engines/NAME/          the files of another engine
@@ -100,6 +101,10 @@ final class HostDirectory {
 
     Path marks(UUID group) {
         return shardFiles.resolve(group + ".marks");
+    }
+
+    Path scrubPosition(UUID group) {
+        return shardFiles.resolve(group + ".scrub");
     }
 
     /** Returns where an engine's damaged shared files wait until each of their replicas is set aside. */
@@ -188,6 +193,7 @@ final class HostDirectory {
         firstState(group).delete();
 
         Files.deleteIfExists(marks(group));
+        Files.deleteIfExists(scrubPosition(group));
         ReplicaComparisons.deleteFiles(shardFiles, group);
         ShardFile removed = file.withState(ShardFile.State.REMOVED);
         write(removed);
