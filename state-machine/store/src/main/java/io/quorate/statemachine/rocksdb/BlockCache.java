@@ -15,7 +15,9 @@ import org.rocksdb.TickerType;
 /** The cache of table blocks that all stores of a factory share, and the layout of tables that suits it. Thread-safe. */
 final class BlockCache implements AutoCloseable {
     private static final double BLOOM_BITS_PER_KEY = 10;
-    private static final int BLOCK_BYTES = 8 << 10;
+    /** A read that misses this cache copies and checks a whole block. */
+    private static final int BLOCK_BYTES = 4 << 10;
+
     /** Filters and indexes are cut into partitions of this size, so that a miss never reads the megabytes of a whole filter. */
     private static final int PARTITION_BYTES = 16 << 10;
 

@@ -10,42 +10,52 @@ import org.rocksdb.RateLimiterMode;
  * nor queries. Stores share the compaction threads, so the one with the longest backlog sets the rate. Thread-safe.
  */
 final class CompactionPace implements AutoCloseable {
-    private static final long MIN_BYTES_PER_SECOND = 16 << 20;
-    /** The rate hardly rises up to this backlog, and exceeds any disk's speed at 32 tables, where writes are still hardly delayed. */
+    static final long MIN_BYTES_PER_SECOND = 16 << 20;
+    /** This exceeds any disk's speed. */
+    static final long MAX_BYTES_PER_SECOND = 16L << 30;
+    /** The least rate of a compaction after deletions. */
+    static final long AFTER_DELETIONS = 50 << 20;
+
+    /** The rate hardly rises up to this many waiting tables, and has no limit at 32, where writes are still hardly delayed. */
     private static final double TABLES_AT_DOUBLE_RATE = 15;
+    /** Until a compaction ends, each read asks all of its tables, and the disk holds both its input and its output. */
+    private static final long SECONDS_FOR_BACKLOG = 15;
 
-    /** The backlog that a compaction after deletions counts as, which gives it about 50 MiB/s. */
-    static final int AFTER_DELETIONS = 18;
-
-    private static final int MAX_DOUBLINGS = 10;
     private static final long REFILL_MICROS = 10_000;
 
-    /** Counts a store's tables of level 0 beyond those that start a compaction; at most 0 once the store is closed. */
-    interface Backlog {
-        int waitingTables();
+    /** A store that compacts. */
+    interface Demand {
+        /** Returns the rate that its compactions need; 0 once it is closed. */
+        long neededBytesPerSecond();
     }
 
     private final RateLimiter limiter = new RateLimiter(
             MIN_BYTES_PER_SECOND, REFILL_MICROS, RateLimiter.DEFAULT_FAIRNESS, RateLimiterMode.READS_ONLY);
-    private final Set<Backlog> behind = ConcurrentHashMap.newKeySet();
+    private final Set<Demand> behind = ConcurrentHashMap.newKeySet();
+
+    /** Returns the rate that ends a backlog soon, and before it delays writes much. */
+    static long rateFor(StoreBacklog backlog) {
+        int waitingTables = Math.max(0, backlog.tables() - SharedMemory.MERGED_TABLES);
+        double forTables = MIN_BYTES_PER_SECOND * Math.pow(2, Math.pow(waitingTables / TABLES_AT_DOUBLE_RATE, 3));
+        return Math.min(MAX_BYTES_PER_SECOND, Math.max((long) forTables, backlog.pendingBytes() / SECONDS_FOR_BACKLOG));
+    }
 
     RateLimiter limiter() {
         return limiter;
     }
 
     /** Adjusts the rate to a store whose backlog may have changed. If calls race, the next one corrects the rate. */
-    void update(Backlog changed) {
+    void update(Demand changed) {
         behind.add(changed);
-        int most = 0;
-        for (Backlog store : behind) {
-            int tables = store.waitingTables();
-            most = Math.max(most, tables);
-            if (tables <= 0) {
+        long most = MIN_BYTES_PER_SECOND;
+        for (Demand store : behind) {
+            long needed = store.neededBytesPerSecond();
+            most = Math.max(most, needed);
+            if (needed <= MIN_BYTES_PER_SECOND) {
                 behind.remove(store);
             }
         }
-        double doublings = Math.min(MAX_DOUBLINGS, Math.pow(most / TABLES_AT_DOUBLE_RATE, 3));
-        limiter.setBytesPerSecond((long) (MIN_BYTES_PER_SECOND * Math.pow(2, doublings)));
+        limiter.setBytesPerSecond(most);
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,8 +35,10 @@ public final class ParallelReads {
 
     private static final int SLOW_CHUNK_KEYS = 8;
     private static final long CHUNK_BYTES = 256 << 10;
-    /** A read from memory is faster than this, and one from a disk is slower. */
-    private static final long SLOW_NANOS_PER_KEY = 60_000;
+    /** A chunk is slow if its thread waits this long for each key. CPU time does not count, because more threads cannot shorten it. */
+    private static final long SLOW_NANOS_PER_KEY = 30_000;
+
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private static final int MAX_VOTES = 16;
 
@@ -65,6 +69,11 @@ public final class ParallelReads {
             }
             return fetch.values;
         }
+    }
+
+    /** A clock that stops while this thread computes. If the JVM cannot tell that, it never stops. */
+    private static long waitingNanos() {
+        return System.nanoTime() - (THREADS.isCurrentThreadCpuTimeSupported() ? THREADS.getCurrentThreadCpuTime() : 0);
     }
 
     private final class Fetch {
@@ -112,9 +121,9 @@ public final class ParallelReads {
         private void read(List<Bytes> chunk) throws RocksDBException {
             List<byte[]> stored = new ArrayList<>(chunk.size());
             chunk.forEach(key -> stored.add(KeyLayout.stored(Keyspace.USER, key)));
-            long began = System.nanoTime();
+            long began = waitingNanos();
             List<byte[]> found = database.db().multiGetAsList(options, stored);
-            int vote = System.nanoTime() - began > SLOW_NANOS_PER_KEY * chunk.size() ? 1 : -1;
+            int vote = waitingNanos() - began > SLOW_NANOS_PER_KEY * chunk.size() ? 1 : -1;
             slowVotes.updateAndGet(votes -> Math.max(-MAX_VOTES, Math.min(MAX_VOTES, votes + vote)));
             for (int i = 0; i < chunk.size(); i++) {
                 byte[] value = found.get(i);

@@ -25,7 +25,7 @@ import org.rocksdb.RocksDBException;
  * A replica's state in a RocksDB that keeps no log of its own. One thread writes; anything else comes from any thread, closing
  * included.
  */
-final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder, CompactionPace.Backlog {
+final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder, CompactionPace.Demand {
     private static final long PACE_EVERY_BYTES = 1 << 20;
     private static final long MIN_DELAY_NANOS = 1_000_000;
     private static final long MAX_DELAY_NANOS = 1_000_000_000;
@@ -288,12 +288,12 @@ final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder,
     }
 
     @Override
-    public int waitingTables() {
-        int tables = backlog().tables() - SharedMemory.MERGED_TABLES;
+    public long neededBytesPerSecond() {
+        long rate = CompactionPace.rateFor(backlog());
         if (reclaiming) {
-            return Integer.MAX_VALUE;
+            return CompactionPace.MAX_BYTES_PER_SECOND;
         }
-        return compacting ? Math.max(CompactionPace.AFTER_DELETIONS, tables) : tables;
+        return compacting ? Math.max(CompactionPace.AFTER_DELETIONS, rate) : rate;
     }
 
     @Override

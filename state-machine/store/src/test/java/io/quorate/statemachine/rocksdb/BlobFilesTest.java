@@ -58,11 +58,11 @@ class BlobFilesTest {
     }
 
     private void compact() {
-        for (int table = store.waitingTables(); table < 0; table++) {
+        for (int table = store.backlog().tables(); table < SharedMemory.MERGED_TABLES; table++) {
             put(0, 1);
             store.flush(true);
         }
-        await().until(() -> store.waitingTables() < 0);
+        await().until(() -> store.backlog().tables() < SharedMemory.MERGED_TABLES);
     }
 
     @Test

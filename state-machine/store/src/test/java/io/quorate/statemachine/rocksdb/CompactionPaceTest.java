@@ -11,16 +11,24 @@ class CompactionPaceTest {
         NativeLibrary.load();
         try (CompactionPace pace = new CompactionPace()) {
             long slowest = pace.limiter().getBytesPerSecond();
-            AtomicInteger tables = new AtomicInteger(2 * SharedMemory.MERGED_TABLES);
-            pace.update(tables::get);
+            AtomicInteger tables = new AtomicInteger(3 * SharedMemory.MERGED_TABLES);
+            pace.update(() -> CompactionPace.rateFor(new StoreBacklog(tables.get(), 0)));
             pace.update(() -> 0);
             assertThat(pace.limiter().getBytesPerSecond())
                     .as("before writes are slowed much")
                     .isGreaterThan(10L << 30);
 
-            tables.set(-SharedMemory.MERGED_TABLES);
+            tables.set(0);
             pace.update(() -> 0);
             assertThat(pace.limiter().getBytesPerSecond()).isEqualTo(slowest);
         }
+    }
+
+    @Test
+    void aFewLargeTablesAreCompactedFasterThanAsManySmallOnes() {
+        int tables = SharedMemory.MERGED_TABLES;
+        assertThat(CompactionPace.rateFor(new StoreBacklog(tables, 64 << 20)))
+                .isEqualTo(CompactionPace.MIN_BYTES_PER_SECOND);
+        assertThat(CompactionPace.rateFor(new StoreBacklog(tables, 3L << 30))).isGreaterThan(200L << 20);
     }
 }
