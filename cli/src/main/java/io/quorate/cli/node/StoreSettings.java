@@ -33,8 +33,16 @@ public record StoreSettings(
     private static <T> Optional<T> unlessAuto(ConfigSection root, String key, Function<String, T> parser) {
         return root.optional(key, text -> Optional.of(text)
                         .filter(word -> !Keywords.normalize(word).equals(AUTO))
-                        .map(parser))
+                        .map(word -> parse(word, parser)))
                 .flatMap(value -> value);
+    }
+
+    private static <T> T parse(String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + "; '" + AUTO + "' chooses the default", e);
+        }
     }
 
     private static int threads(String text) {
