@@ -19,7 +19,7 @@ final class LedgerConditions {
                         + " A majority syncs each transfer, and the leader applies it, before the answer. The sum is read from the leader.",
                 plan.stateBytes() / LedgerRules.ROW_BYTES, LedgerRules.ROW_BYTES, LedgerPlan.OUTSTANDING));
         conditions.add(CompareConditions.text(
-                "Rounds: each system is filled once, and warms up for %.1f s. In each round, it takes %.1f s of unmeasured load and is then"
+                "Rounds: each system is filled once, finishes its compactions, and warms up for %.1f s. In each round, it takes %.1f s of unmeasured load and is then"
                         + " measured for %.1f s. Figures are the medians of the rounds (the upper one of an even number).",
                 plan.warmupMillis() / 1e3, plan.leadInMillis() / 1e3, plan.windowMillis() / 1e3));
         conditions.add(

@@ -26,12 +26,14 @@ import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** One system's servers with a ledger. They are suspended between the steps, so their compactions neither disturb others nor get ahead. */
 final class LedgerServers implements AutoCloseable {
     private static final int FILL_OUTSTANDING = 4;
     private static final int LEADER_ATTEMPTS = 5;
     private static final long QUERY_TIMEOUT_SECONDS = 180;
+    private static final Duration SETTLED_AFTER = Duration.ofSeconds(2);
 
     private final ComparedSystem system;
     private final LedgerPlan plan;
@@ -74,12 +76,31 @@ final class LedgerServers implements AutoCloseable {
         progress.accept("filling the ledger");
         Iterator<Bytes> fill = ledger.fill().iterator();
         RequestWindow.run(number -> fill.hasNext(), FILL_OUTSTANDING, number -> cluster.submit(fill.next()));
+        progress.accept("waiting for the compactions of the fill");
+        awaitSettledTables();
         filledBytes = new StoreTables(cluster.store(cluster.control().leader())).bytes();
         progress.accept("warming up");
         progress.accept("transfers in each second of the warm-up: "
                 + load(plan.warmupMillis()).figures().series());
         warmLeader = cluster.control().leader();
         suspend();
+    }
+
+    /** Otherwise the rounds would measure how much of the fill's work a system has postponed. */
+    private void awaitSettledTables() throws InterruptedException {
+        try (SystemLoadClock clock = new SystemLoadClock()) {
+            List<Long> before = List.of();
+            for (List<Long> now = tableBytes(); !now.equals(before); now = tableBytes()) {
+                before = now;
+                clock.sleepUntil(clock.nanoTime() + SETTLED_AFTER.toNanos());
+            }
+        }
+    }
+
+    private List<Long> tableBytes() {
+        return IntStream.range(0, KeyValueCluster.SERVERS)
+                .mapToObj(server -> new StoreTables(cluster.store(server)).bytes())
+                .toList();
     }
 
     void measureRound() throws IOException, InterruptedException {
