@@ -6,15 +6,16 @@ import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.io.Directory;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.segment.LogCheck;
+import io.quorate.wal.transfer.CheckpointReceiver;
 import io.quorate.wal.transfer.CheckpointRequest;
 import io.quorate.wal.transfer.CheckpointSender;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,17 +47,36 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
 
     private final EngineContext node;
     private final CheckpointSender sender;
+    private final CheckpointReceiver incoming;
     private final GossipThreads threads;
     private final Map<UUID, GossipGroup> groups = new ConcurrentHashMap<>();
     private final Map<ShardId, GossipGroup> byName = new ConcurrentHashMap<>();
 
     GossipEngine(EngineContext node) throws IOException {
         this.node = node;
-        DurableFiles.deleteTree(node.directory().resolve("incoming"));
-        this.sender = new CheckpointSender(
-                node.directory().resolve("outgoing"),
-                id -> new CheckpointSender.Described(group(id).newestCheckpoint(), Bytes.EMPTY));
+        TransferBudget budget = node.transfers();
+        this.sender = new CheckpointSender(node.directory().resolve("outgoing"), new Checkpoints(), budget);
         this.threads = GossipThreads.create(node.self().node().value(), node.threads());
+        this.incoming =
+                new CheckpointReceiver(node.directory().resolve("incoming"), node.self(), budget, threads.downloads());
+    }
+
+    /** Writes a checkpoint for each new transfer. */
+    private final class Checkpoints implements CheckpointSender.Source {
+        @Override
+        public void prepare(UUID id) throws IOException {
+            group(id).checkpoint();
+        }
+
+        @Override
+        public CheckpointSender.Described newest(UUID id) throws IOException {
+            return new CheckpointSender.Described(group(id).newestCheckpoint(), Bytes.EMPTY);
+        }
+
+        @Override
+        public Map<String, Integer> checksumsOf(Path checkpoint) throws IOException {
+            return node.checksumsOf(checkpoint);
+        }
     }
 
     void start() {
@@ -67,6 +87,7 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
     private void tick() {
         try {
             groups.values().forEach(GossipGroup::tick);
+            incoming.expire(System.nanoTime());
             sender.expire(System.nanoTime());
         } catch (IOException | RuntimeException e) {
             log.warn("[{}] the periodic work of the gossip engine failed; it is tried again", node.self(), e);
@@ -79,7 +100,7 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
     }
 
     private GroupFiles files(UUID group) {
-        return new GroupFiles(node.directory(), group);
+        return new GroupFiles(node.directory(), group, incoming);
     }
 
     @Override
@@ -133,19 +154,7 @@ final class GossipEngine implements ConsensusEngine, PeerTransport.Receiver {
 
     @Override
     public CompletableFuture<Bytes> answer(Bytes bytes) {
-        CheckpointRequest request = CheckpointRequest.decode(bytes);
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        if (request.step() == CheckpointRequest.Step.BEGIN) {
-                            group(request.group()).checkpoint();
-                        }
-                        return sender.answer(request);
-                    } catch (IOException e) {
-                        throw new UncheckedIOException(e.getMessage(), e);
-                    }
-                },
-                threads.uploads());
+        return sender.answer(CheckpointRequest.decode(bytes), threads.uploads());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.gossip.engine;
 
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.transfer.CheckpointReceiver;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -10,7 +11,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 /** The paths of one replica below the engine's directory; see {@link GossipEngine}. */
-record GroupFiles(Path root, UUID group) {
+record GroupFiles(Path root, UUID group, CheckpointReceiver incoming) {
     Path directory() {
         return root.resolve(group.toString());
     }
@@ -41,10 +42,6 @@ record GroupFiles(Path root, UUID group) {
 
     Path left() {
         return root.resolve(group + ".left");
-    }
-
-    Path newIncoming() {
-        return root.resolve("incoming").resolve(UUID.randomUUID().toString());
     }
 
     /**
@@ -81,6 +78,7 @@ record GroupFiles(Path root, UUID group) {
     }
 
     void delete() throws IOException {
+        incoming.discard(group);
         if (Files.exists(replica())) {
             DurableFiles.writeAtomically(left(), ByteBuffer.wrap(Files.readAllBytes(replica())));
         }

@@ -406,7 +406,7 @@ final class ReplicaLoop {
         log.info("[{}] fetching a checkpoint from {}", name, request.from());
         fetch.start(links.addressOf(request.from())).whenComplete((fetched, failure) -> {
             if (failure == null) {
-                post(() -> install(request, fetched), () -> SnapshotFetch.discard(fetched.directory()));
+                post(() -> install(request, fetched), () -> fetch.giveBack(fetched));
             } else {
                 post(() -> fetchFailed(request, failure.getMessage()));
             }
@@ -422,7 +422,7 @@ final class ReplicaLoop {
     private void install(Action.FetchSnapshot request, SnapshotFetch.Fetched fetched) {
         VersionVector vector = fetched.vector();
         if (!vector.covers(request.atLeast().join(core.durable())) || vector.get(core.writer()) < core.lastProposed()) {
-            SnapshotFetch.discard(fetched.directory());
+            fetch.giveBack(fetched);
             fetchFailed(request, "it lacks writes that this replica has");
             return;
         }
@@ -435,6 +435,7 @@ final class ReplicaLoop {
         keys = new StoredKeys(parts.store(), parts.policy());
         clock = new ClockGuard(keys.state());
         snapshotProblem = Optional.empty();
+        fetch.installed();
         core.snapshotInstalled(vector);
         core.checkpointed(vector);
         log.info("[{}] installed a checkpoint at {}", name, vector);

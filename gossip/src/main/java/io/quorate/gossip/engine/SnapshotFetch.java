@@ -3,8 +3,8 @@ package io.quorate.gossip.engine;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.merge.VersionVector;
 import io.quorate.wal.transfer.CheckpointDownload;
+import io.quorate.wal.transfer.CheckpointReceiver.Order;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,7 +17,7 @@ final class SnapshotFetch {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     private final GroupParts parts;
-    private volatile Optional<CheckpointDownload> download = Optional.empty();
+    private volatile Optional<CheckpointDownload<Fetched>> download = Optional.empty();
 
     /** A checkpoint on the disk, and the writes that it holds. */
     record Fetched(Path directory, VersionVector vector) {}
@@ -27,7 +27,9 @@ final class SnapshotFetch {
     }
 
     long receivedBytes() {
-        return download.map(CheckpointDownload::receivedBytes).orElse(0L);
+        return download.filter(last -> !last.result().isDone())
+                .map(CheckpointDownload::receivedBytes)
+                .orElse(0L);
     }
 
     void cancel() {
@@ -39,27 +41,28 @@ final class SnapshotFetch {
         if (full.isPresent()) {
             return CompletableFuture.failedFuture(new IOException(full.get()));
         }
-        Path directory = parts.files().newIncoming();
-        CheckpointDownload started = new CheckpointDownload(
+        Order order = new Order(
                 parts.files().group(),
+                0,
+                false,
                 request -> parts.transport().call(address, request, CALL_TIMEOUT),
-                directory,
                 parts.store().room());
+        CheckpointDownload<Fetched> started = parts.files().incoming().start(order, (received, filesChecked) -> {
+            Path directory = received.checkpoint().directory();
+            return new Fetched(directory, StoredKeys.vectorOf(parts.store().verify(directory, filesChecked)));
+        });
         download = Optional.of(started);
-        return CompletableFuture.supplyAsync(
-                () -> {
-                    try {
-                        started.run(0);
-                        return new Fetched(
-                                directory, StoredKeys.vectorOf(parts.store().verify(directory)));
-                    } catch (IOException e) {
-                        discard(directory);
-                        throw new UncheckedIOException(e.getMessage(), e);
-                    } finally {
-                        download = Optional.empty();
-                    }
-                },
-                parts.threads().downloads());
+        return started.result();
+    }
+
+    void installed() {
+        download.ifPresent(CheckpointDownload::installed);
+    }
+
+    /** Keeps the files of a checkpoint that will not be installed, for the next attempt. */
+    void giveBack(Fetched fetched) {
+        cancel();
+        parts.files().incoming().giveBack(parts.files().group(), fetched.directory());
     }
 
     static void discard(Path directory) {

@@ -70,7 +70,7 @@ class LogCombinationTest {
     }
 
     private GroupFiles files(PeerId peer) {
-        return new GroupFiles(directory.resolve(peer.node().value()), SHARD.groupId());
+        return TestGroupFiles.in(directory.resolve(peer.node().value()), SHARD.groupId());
     }
 
     private ReplicaLog open(PeerId peer, long joined) throws IOException {

@@ -52,7 +52,7 @@ class ReplicaFileTest {
 
     @Test
     void aDeletedReplicaComesBackOnlyAsANewOrigin() throws IOException {
-        GroupFiles files = new GroupFiles(directory, new UUID(1, 2));
+        GroupFiles files = TestGroupFiles.in(directory, new UUID(1, 2));
         files.begin(FILE);
         files.delete();
 

@@ -91,7 +91,7 @@ class ReplicaLoopTest {
     }
 
     private void open() throws IOException {
-        GroupFiles files = new GroupFiles(directory, SHARD.groupId());
+        GroupFiles files = TestGroupFiles.in(directory, SHARD.groupId());
         files.begin(ALL);
         node = new FakeNode();
         LogIdentity identity = new LogIdentity(SHARD.cluster(), SHARD.shard(), SHARD.generation());

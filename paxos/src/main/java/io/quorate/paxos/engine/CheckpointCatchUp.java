@@ -9,6 +9,7 @@ import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.transfer.CheckpointDownload;
+import io.quorate.wal.transfer.CheckpointReceiver.Order;
 import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ final class CheckpointCatchUp {
     private final UUID group;
     private final EngineParts engine;
     private final ReplicaRunner runner;
-    private volatile CheckpointDownload download;
+    private volatile CheckpointDownload<Described> download;
     /** The checkpoint that is on the disk and waits for the core's decision; null if there is none. */
     private StateCheckpoint received;
 
@@ -53,41 +54,40 @@ final class CheckpointCatchUp {
     }
 
     void fetch(Action.FetchCheckpoint fetch, GroupListener listener) {
-        CheckpointDownload started = new CheckpointDownload(
+        Order order = new Order(
                 group,
+                fetch.minIndex(),
+                false,
                 request -> engine.network().call(fetch.from(), request, CHUNK_TIMEOUT),
-                engine.incoming().resolve(UUID.randomUUID().toString()),
                 engine.node().room());
+        CheckpointDownload<Described> started = engine.incoming()
+                .start(order, (described, filesChecked) -> verified(described, filesChecked, listener));
         download = started;
-        engine.threads().downloads().execute(() -> {
-            try {
-                arrived(verified(started.run(fetch.minIndex()), listener));
-            } catch (IOException | RuntimeException | Error e) {
-                String failure = String.valueOf(e.getMessage());
-                if (!failure.equals(lastFailure)) {
-                    log.info("[{}] cannot fetch a checkpoint from {}: {}", name, fetch.from(), failure);
-                }
-                lastFailure = failure;
-                failed(fetch, failure);
-                download = null;
-                runner.post((replica, now) -> replica.checkpointFailed(now));
+        started.result().whenComplete((described, thrown) -> {
+            if (thrown == null) {
+                arrived(described);
+                return;
             }
+            String failure = String.valueOf(thrown.getMessage());
+            if (!failure.equals(lastFailure)) {
+                log.info("[{}] cannot fetch a checkpoint from {}: {}", name, fetch.from(), failure);
+            }
+            lastFailure = failure;
+            failed(fetch, failure);
+            download = null;
+            runner.post((replica, now) -> replica.checkpointFailed(now));
         });
     }
 
-    private Described verified(Described described, GroupListener listener) throws IOException {
-        try {
-            long index = prefixOf(described).index();
-            if (index != described.checkpoint().index()) {
-                throw new IOException("a checkpoint at index "
-                        + described.checkpoint().index() + " came with the prefix of index " + index);
-            }
-            listener.verify(described.checkpoint());
-            return described;
-        } catch (IOException | RuntimeException | Error e) {
-            delete(described.checkpoint().directory());
-            throw e;
+    private static Described verified(Described described, boolean filesChecked, GroupListener listener)
+            throws IOException {
+        long index = prefixOf(described).index();
+        if (index != described.checkpoint().index()) {
+            throw new IOException("a checkpoint at index "
+                    + described.checkpoint().index() + " came with the prefix of index " + index);
         }
+        listener.verify(described.checkpoint(), filesChecked);
+        return described;
     }
 
     private static Prefix prefixOf(Described described) {
@@ -116,19 +116,22 @@ final class CheckpointCatchUp {
                     received = described.checkpoint();
                     replica.checkpointReceived(now, prefix);
                 },
-                () -> delete(described.checkpoint().directory()));
+                () -> engine.incoming().giveBack(group, described.checkpoint().directory()));
     }
 
     void install(ApplyQueue queue, GroupListener listener) {
         StateCheckpoint checkpoint = received;
+        Optional<CheckpointDownload<Described>> fetched = Optional.ofNullable(download);
         received = null;
         log.info("[{}] installing a checkpoint at index {}", name, checkpoint.index());
         queue.install(() -> listener.install(checkpoint)).whenComplete((healthy, failure) -> {
             download = null;
             if (failure == null) {
+                fetched.ifPresent(CheckpointDownload::installed);
                 installFailure = Optional.empty();
                 runner.post((replica, now) -> replica.checkpointInstalled(now, healthy));
             } else {
+                fetched.ifPresent(CheckpointDownload::cancel);
                 delete(checkpoint.directory());
                 log.warn("[{}] cannot install the checkpoint at index {}", name, checkpoint.index(), failure);
                 installFailure =

@@ -3,15 +3,14 @@ package io.quorate.paxos.engine;
 import io.quorate.paxos.storage.AcceptorLog;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.EngineContext;
+import io.quorate.wal.transfer.CheckpointReceiver;
 import io.quorate.wal.transfer.CheckpointSender;
-import java.nio.file.Path;
 import java.util.Set;
 
 /**
  * What the groups of one node share.
  *
  * @param ticking the tasks that the timer runs at each tick; an idle group has none
- * @param incoming the directory for checkpoints that are being received
  */
 record EngineParts(
         EngineContext node,
@@ -20,7 +19,7 @@ record EngineParts(
         AcceptorLog log,
         CheckpointSender checkpoints,
         Set<Runnable> ticking,
-        Path incoming,
+        CheckpointReceiver incoming,
         HeldMemory memory) {
     private static final int MANY_GROUPS = 16;
 

@@ -18,7 +18,6 @@ import org.slf4j.LoggerFactory;
 final class EngineThreads {
     private static final Logger log = LoggerFactory.getLogger(EngineThreads.class);
     private static final int MAX_LOOPS = 8;
-    private static final int MAX_DOWNLOADS = 4;
 
     private final ThreadOwner owner;
     private final RunningClock clock;
@@ -42,7 +41,7 @@ final class EngineThreads {
         ticker = new Ticker(timer, tickMillis, timeoutMillis);
         loops = owner.pool(name + "-loop", Math.min(cores, MAX_LOOPS), Stop.FINISH);
         replicaClock = new ReplicaClock(this::now, loops);
-        downloads = owner.pool(name + "-download", MAX_DOWNLOADS, Stop.FINISH);
+        downloads = owner.cachedPool(name + "-download", Stop.FINISH);
         apply = new WorkerPool(owner, name + "-apply", cores);
         workers = new WorkerPool(owner, name + "-worker", Math.min(cores, MAX_LOOPS));
     }
@@ -93,7 +92,7 @@ final class EngineThreads {
         return workers;
     }
 
-    /** Returns the pool that fetches checkpoints, and thereby bounds how many are fetched at once. */
+    /** Returns the pool that fetches checkpoints. The node's budget bounds its threads. */
     Executor downloads() {
         return downloads;
     }

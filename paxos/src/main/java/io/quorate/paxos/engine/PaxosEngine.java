@@ -11,10 +11,11 @@ import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.EngineContext;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.io.Directory;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.segment.LogCheck;
+import io.quorate.wal.transfer.CheckpointReceiver;
 import io.quorate.wal.transfer.CheckpointRequest;
 import io.quorate.wal.transfer.CheckpointSender;
 import io.quorate.wal.transfer.CheckpointSender.Described;
@@ -26,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  * log/       the acceptor log
- * incoming/  checkpoints that are being received; deleted at start
+ * incoming/  checkpoints that are being received
  * outgoing/  hard links to checkpoints that are being sent; deleted at start
  * </pre>
  */
@@ -75,13 +75,22 @@ final class PaxosEngine implements ConsensusEngine {
 
     private PaxosEngine(EngineContext node, LogOpener opener, long memoryBytes) throws IOException {
         this.node = node;
-        Path incoming = node.directory().resolve("incoming");
-        DurableFiles.deleteTree(incoming);
-        CheckpointSender checkpoints = new CheckpointSender(node.directory().resolve("outgoing"), new Checkpoints());
-        AcceptorLog acceptorLog = opener.open();
-        acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
+        TransferBudget budget = node.transfers();
+        CheckpointSender checkpoints =
+                new CheckpointSender(node.directory().resolve("outgoing"), new Checkpoints(), budget);
         EngineThreads threads = new EngineThreads(
                 node.self(), tickMillis(node), node.electionTimeout().toMillis(), node.threads());
+        CheckpointReceiver incoming;
+        AcceptorLog acceptorLog;
+        try {
+            incoming = new CheckpointReceiver(
+                    node.directory().resolve("incoming"), node.self(), budget, threads.downloads());
+            acceptorLog = opener.open();
+        } catch (IOException | RuntimeException e) {
+            threads.shutdown();
+            throw e;
+        }
+        acceptorLog.mended().forEach(what -> log.info("[{}] Paxos log: {}", node.self(), what));
         PeerNetwork network = new PeerNetwork(node, threads);
         parts = new EngineParts(
                 node,
@@ -126,9 +135,10 @@ final class PaxosEngine implements ConsensusEngine {
 
     private void expireTransfers() {
         try {
+            parts.incoming().expire(System.nanoTime());
             parts.checkpoints().expire(System.nanoTime());
         } catch (IOException e) {
-            log.warn("[{}] cannot delete the links of an abandoned checkpoint transfer", node.self(), e);
+            log.warn("[{}] cannot delete the files of an abandoned checkpoint transfer", node.self(), e);
         }
     }
 
@@ -139,6 +149,11 @@ final class PaxosEngine implements ConsensusEngine {
             return running(id)
                     .orElseThrow(() -> new IOException("the shard is not open on " + node.self()))
                     .newestCheckpoint();
+        }
+
+        @Override
+        public Map<String, Integer> checksumsOf(Path checkpoint) throws IOException {
+            return node.checksumsOf(checkpoint);
         }
 
         @Override
@@ -243,6 +258,7 @@ final class PaxosEngine implements ConsensusEngine {
         if (groups.containsKey(id)) {
             throw new IOException("cannot delete the Paxos group " + id + ": it is open, or has not finished closing");
         }
+        parts.incoming().discard(id);
         parts.log().delete(id);
     }
 
@@ -309,17 +325,9 @@ final class PaxosEngine implements ConsensusEngine {
                 return CompletableFuture.failedFuture(new IOException(
                         MAX_CALLS + " checkpoint requests are already waiting for the disk of " + node.self()));
             }
-            return CompletableFuture.supplyAsync(
-                    () -> {
-                        try {
-                            return parts.checkpoints().answer(request);
-                        } catch (IOException e) {
-                            throw new CompletionException(e);
-                        } finally {
-                            calls.release();
-                        }
-                    },
-                    parts.threads().workers());
+            return parts.checkpoints()
+                    .answer(request, parts.threads().workers())
+                    .whenComplete((answer, failure) -> calls.release());
         }
 
         @Override

@@ -14,7 +14,13 @@ import io.quorate.wal.log.WriteConcern;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.ServerCall;
+import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
+import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -46,11 +52,14 @@ class SnapshotInstallTest {
                         .isGreaterThan(lastOfBehind);
 
                 Peer fresh = cluster.define("n4");
+                AtomicInteger refused = new AtomicInteger();
+                cluster.intercept("n4", refusingInvitations(refused));
                 cluster.start("n4");
                 cluster.open("n4", shard);
                 awaitPurged(cluster, shard, lastOfBehind);
                 cluster.leader(shard).membership().put(fresh, PATIENCE).join();
                 awaitCaughtUp(cluster, "n4", shard);
+                assertThat(refused.get() > 0).as("Ratis has pushed it").isEqualTo(SuiteEngine.isRaft());
                 assertThat(Replicas.firstLoggedIndex(cluster, "n4", shard))
                         .as("first index in the log of the new peer")
                         .isGreaterThan(lastOfBehind);
@@ -93,6 +102,23 @@ class SnapshotInstallTest {
                     .atMost(PATIENCE)
                     .until(() -> Replicas.firstLoggedIndex(cluster, "n1", shard) > before + 100);
         }
+    }
+
+    /** Answers the calls of the Raft engine as release 0.5 answers an invitation to fetch a checkpoint. */
+    private static ServerInterceptor refusingInvitations(AtomicInteger refused) {
+        Metadata.Key<String> engine = Metadata.Key.of("quorate-engine", Metadata.ASCII_STRING_MARSHALLER);
+        return new ServerInterceptor() {
+            @Override
+            public <Q, A> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
+                if (!"raft".equals(headers.get(engine))) {
+                    return next.startCall(call, headers);
+                }
+                refused.incrementAndGet();
+                call.close(Status.ABORTED, new Metadata());
+                return new ServerCall.Listener<>() {};
+            }
+        };
     }
 
     private static String awaitPurged(InProcessCluster cluster, ShardDescriptor shard, long index) {

@@ -9,11 +9,14 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.RatisSettings;
+import io.quorate.statemachine.raft.TransferLimits;
 import io.quorate.tests.cluster.Replicas;
 import io.quorate.tests.cluster.SuiteEngine;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +24,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -45,10 +49,19 @@ class CheckpointTransferTest {
     }
 
     private void writeCheckpoint(ClusterAdmin admin) {
+        writeCheckpoint(admin, 0);
+    }
+
+    private void writeCheckpoint(ClusterAdmin admin, int mebibytes) {
         admin.init(1);
         admin.createShard(SHARD, "kv", List.of(), 1, SuiteEngine.consensus());
         try (QuorateClient client = QuorateClient.of(first)) {
             KvClient.of(client.shard(SHARD)).put(Bytes.utf8("k"), Bytes.utf8("v"));
+            for (int key = 0; key < mebibytes; key++) {
+                byte[] value = new byte[1 << 20];
+                new Random(key).nextBytes(value);
+                KvClient.of(client.shard(SHARD)).put(Bytes.utf8("k" + key), Bytes.wrap(value));
+            }
             if (!SuiteEngine.isRaft()) {
                 // Raft sends every new peer a checkpoint. Other engines do so only after they have compacted their log.
                 for (long sent = 0; sent < RatisSettings.lan().keptBytes() * 9 / 8; sent += FILLER.length()) {
@@ -72,20 +85,6 @@ class CheckpointTransferTest {
         }
     }
 
-    /**
-     * A Raft transfer starts a scrub, which would report a missing table as damage and end the attempts. It ignores a file that the
-     * manifest does not name, but Ratis sends every file that the checkpoint had when the group opened.
-     */
-    private Path fileToLose(QuorateNode sender) throws IOException {
-        Path table = checkpointFile(directory.resolve("n1"), replica(sender));
-        if (!SuiteEngine.isRaft()) {
-            return table;
-        }
-        Path extra = Files.writeString(table.resolveSibling("extra.txt"), "not in the manifest");
-        sender.host().orElseThrow().reopen(SHARD);
-        return extra;
-    }
-
     @Test
     void anyPathOfADataDirectoryWorks() throws IOException {
         Path relative = Path.of("").toAbsolutePath().relativize(directory);
@@ -104,17 +103,44 @@ class CheckpointTransferTest {
     }
 
     @Test
+    void aTransferContinuesWhereItWasWhenItsReceiverRestarts() throws IOException {
+        RatisSettings slow = RatisSettings.lan().withTransfers(new TransferLimits(1, 1 << 20));
+        NodeBuilder receiver = QuorateNode.builder("n2", second, directory.resolve("n2"));
+        try (QuorateNode n1 = QuorateNode.builder("n1", first, directory.resolve("n1"))
+                        .raft(slow)
+                        .start();
+                ClusterAdmin admin = admin()) {
+            writeCheckpoint(admin, 4);
+            TransferBudget sent = n1.host().orElseThrow().shards().transfers();
+            CompletableFuture<?> added;
+            try (QuorateNode n2 = receiver.start()) {
+                added = CompletableFuture.runAsync(() -> admin.addPeer(SHARD, second, true));
+                await().atMost(LocalCluster.TIMEOUT)
+                        .ignoreException(NoSuchElementException.class)
+                        .until(() -> replica(n2).status().receivedBytes() >= 2 << 20);
+            }
+            try (QuorateNode n2 = receiver.start()) {
+                added.join();
+
+                assertThat(replica(n2).status().peers()).hasSize(2);
+                assertThat(sent.sending().bytes()).isBetween(4L << 20, (4L << 20) * 13 / 10);
+                assertThat(sent.sending().active()).isZero();
+                assertThat(replica(n2).status().receivedBytes()).isZero();
+            }
+        }
+    }
+
+    @Test
     void aTransferThatKeepsFailingShowsInHealthUntilItSucceeds() throws IOException {
         try (QuorateNode n1 = QuorateNode.lan("n1", first, directory.resolve("n1"));
                 QuorateNode n2 = QuorateNode.lan("n2", second, directory.resolve("n2"));
                 ClusterAdmin admin = admin()) {
             writeCheckpoint(admin);
-            Path file = fileToLose(n1);
+            Path file = checkpointFile(directory.resolve("n1"), replica(n1));
             Path aside = Files.move(file, directory.resolve("aside"));
 
             CompletableFuture<?> added = CompletableFuture.runAsync(() -> admin.addPeer(SHARD, second, true));
-            // A Raft leader pushes the checkpoint and a Paxos replica pulls it. The side that does so reports the
-            // failure.
+            // A Raft leader asks for the transfer, and on Paxos the receiver does. That side reports the failure.
             QuorateNode active = SuiteEngine.isRaft() ? n1 : n2;
             String other = SuiteEngine.isRaft()
                     ? "to " + n2.identity().peer()

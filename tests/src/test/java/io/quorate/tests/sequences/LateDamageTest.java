@@ -173,7 +173,7 @@ class LateDamageTest {
     }
 
     @Test
-    void bothEndsOfATransferReportDamageThatAroseAfterTheStart() {
+    void damageThatAroseAfterTheStartIsReportedByTheSenderAndRefusedByTheReceiver() {
         createAlone();
         Harm.FLIP.apply(file("alone", "blob"));
         Machine other = cluster.nodes.get(1);
@@ -181,7 +181,8 @@ class LateDamageTest {
         cluster.attempt("peers add alone " + other.address() + " --observer --timeout 3s");
 
         awaitDamage("alone", "has checksum");
-        await().atMost(Waiting.LIMIT).until(() -> damage(other, "alone").contains("has checksum"));
+        assertThat(damage(other, "alone")).isEmpty();
+        assertThat(Disk.tree(other.directory)).noneMatch(file -> file.toString().endsWith(".blob"));
     }
 
     @Test

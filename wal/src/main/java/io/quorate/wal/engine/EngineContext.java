@@ -3,8 +3,10 @@ package io.quorate.wal.engine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.UUID;
 
 /** What a node gives to one of its engines. Thread-safe. */
@@ -37,6 +39,16 @@ public interface EngineContext {
     /** Returns the limit for checkpoints that the engine receives. */
     default CopyRoom room() {
         return CopyRoom.UNLIMITED;
+    }
+
+    /** Returns the limits that all engines of the node share. A context without a node returns a new budget at each call. */
+    default TransferBudget transfers() {
+        return new TransferBudget();
+    }
+
+    /** Returns the CRC32C that a checkpoint's manifest has for each file, by relative path; empty if its format is unknown. */
+    default Map<String, Integer> checksumsOf(Path checkpoint) throws IOException {
+        return Map.of();
     }
 
     /** Returns the owner of which the engine takes a {@linkplain ThreadOwner#child child}. A context without a node has none to share. */

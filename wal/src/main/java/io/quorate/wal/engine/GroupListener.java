@@ -50,6 +50,11 @@ public interface GroupListener extends Closeable {
      */
     default void verify(StateCheckpoint received) throws IOException {}
 
+    /** The same, but need not read the files again if each was compared with the manifest as it arrived. */
+    default void verify(StateCheckpoint received, boolean filesChecked) throws IOException {
+        verify(received);
+    }
+
     /**
      * Replaces the state by another member's checkpoint, which is ahead of all that was delivered. The directory must be synced and below
      * the engine's own; this call moves it away. When the call returns, a restart begins at this checkpoint.

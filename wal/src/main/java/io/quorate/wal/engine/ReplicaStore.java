@@ -63,6 +63,11 @@ public interface ReplicaStore extends Closeable {
      */
     Optional<Bytes> verify(Path received) throws IOException;
 
+    /** The same, but need not read the files again if each was compared with the manifest as it arrived. */
+    default Optional<Bytes> verify(Path received, boolean filesChecked) throws IOException {
+        return verify(received);
+    }
+
     /**
      * Replaces the state by a verified checkpoint. The directory must be synced and below the engine's own; this call moves it away.
      * When the call returns, a restart begins at this checkpoint.

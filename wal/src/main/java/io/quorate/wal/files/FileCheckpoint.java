@@ -119,6 +119,16 @@ public record FileCheckpoint(Path directory, Bytes position, FileList files) {
         return stored;
     }
 
+    /** Returns the CRC32C of each file by its name in the directory, including the manifest. */
+    public static Map<String, Integer> checksumsOf(Path directory) throws IOException {
+        Map<String, Integer> checksums = new HashMap<>();
+        storedFiles(directory).values().forEach(file -> checksums.put(file.path(), file.crc32c()));
+        checksums.put(
+                MANIFEST,
+                FileList.Item.of(MANIFEST, directory.resolve(MANIFEST)).crc32c());
+        return checksums;
+    }
+
     private record Manifest(FileList.Item rows, FileCheckpoint checkpoint) {}
 
     private static Manifest readManifest(Path directory) throws IOException {

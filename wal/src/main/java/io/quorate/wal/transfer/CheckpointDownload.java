@@ -1,117 +1,318 @@
 package io.quorate.wal.transfer;
 
-import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.engine.TransferBudget.Permit;
+import io.quorate.wal.engine.TransferProgress;
+import io.quorate.wal.engine.TransferProgress.Phase;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.transfer.CheckpointOffer.Part;
+import io.quorate.wal.transfer.CheckpointReceiver.Check;
+import io.quorate.wal.transfer.CheckpointReceiver.Order;
 import io.quorate.wal.transfer.CheckpointRequest.Step;
 import io.quorate.wal.transfer.CheckpointSender.Described;
+import io.quorate.wal.transfer.SenderCalls.CallFailedException;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.UUID;
-import java.util.concurrent.CancellationException;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.function.Function;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 
-/** Fetches another member's newest checkpoint, a chunk at a time. One thread runs it, and any thread may watch or cancel it. */
-public final class CheckpointDownload {
-    private static final int ATTEMPTS = 3;
+/**
+ * Fetches another member's newest checkpoint, a chunk at a time. Its progress shows until it fails, is cancelled or is {@linkplain
+ * #installed installed}. One thread runs it, and any thread may watch or cancel it.
+ *
+ * <p>Replicas compact on their own, so another member's files would be of no use for what has arrived. A download therefore waits for a
+ * sender that fails, for about as long as starting over would take.
+ *
+ * @param <T> what the check of the complete checkpoint returns
+ */
+public final class CheckpointDownload<T> {
+    private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MAX_OUTAGE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-    private final UUID group;
-    private final Function<Bytes, CompletableFuture<Bytes>> peer;
-    private final Path directory;
-    private final CopyRoom room;
-    private volatile CompletableFuture<Bytes> awaited = CompletableFuture.completedFuture(Bytes.EMPTY);
+    /** A modest rate, from which the time for starting over is estimated. */
+    private static final long NANOS_PER_BYTE = 60;
+
+    /** Frequent syncs keep the last one short, and do not delay the logs on the same disk for long. */
+    private static final long SYNC_BYTES = 8 << 20;
+
+    private final Order order;
+    private final long receiver;
+    private final ReceivedParts parts;
+    private final Path target;
+    private final SenderCalls calls;
+    private final int earlierRetries;
+    private final long earlierBytes;
+    private final CompletableFuture<T> result = new CompletableFuture<>();
+
+    private volatile Runnable hide;
+    private volatile Phase phase = Phase.WAITING;
+    /** Null until the sender has made one. */
+    private volatile CheckpointOffer offer;
+
+    private volatile long totalBytes;
     private volatile long receivedBytes;
-    private volatile boolean cancelled;
+    private volatile boolean installed;
 
-    /** @param directory where the checkpoint is put; it must not exist */
-    public CheckpointDownload(
-            UUID group, Function<Bytes, CompletableFuture<Bytes>> peer, Path directory, CopyRoom room) {
-        this.room = room;
-        this.group = group;
-        this.peer = peer;
-        this.directory = directory;
+    private int nextFile;
+    private long completeBytes;
+    /** The bytes of the offer that are not on the disk. */
+    private long missingBytes;
+
+    private long firstOfferNanos;
+    private long lastChunkNanos;
+
+    /** @param receiver names this node, so that the sender recognises it after a restart */
+    CheckpointDownload(
+            Order order, long receiver, ReceivedParts parts, Path target, Optional<CheckpointDownload<?>> previous) {
+        this.order = order;
+        this.receiver = receiver;
+        this.parts = parts;
+        this.target = target;
+        this.calls = new SenderCalls(order.peer());
+        Optional<CheckpointDownload<?>> failed = previous.filter(earlier -> !earlier.installed);
+        this.earlierRetries = failed.map(earlier -> earlier.retries() + 1).orElse(0);
+        this.earlierBytes = failed.map(earlier -> Math.max(earlier.earlierBytes, earlier.receivedBytes))
+                .orElse(0L);
+    }
+
+    void start(CompletableFuture<?> earlierWork, Check<T> check, TransferBudget budget, Executor threads) {
+        hide = budget.show(order.group(), this::progress);
+        earlierWork
+                .thenCompose(ended -> calls.cancellable(budget.receiving().acquire(order.urgent())))
+                .thenCompose(permit -> CompletableFuture.completedFuture(permit)
+                        .thenApplyAsync(held -> run(held, check), threads)
+                        .whenComplete((checked, failure) -> permit.close()))
+                .whenComplete((checked, failure) -> {
+                    if (failure == null) {
+                        result.complete(checked);
+                    } else {
+                        hide.run();
+                        result.completeExceptionally(
+                                failure instanceof CompletionException ? failure.getCause() : failure);
+                    }
+                });
+    }
+
+    /** Completes once the checkpoint is synced and checked. The caller then installs, deletes or gives back its directory. */
+    public CompletableFuture<T> result() {
+        return result;
+    }
+
+    public TransferProgress progress() {
+        return new TransferProgress(phase, receivedBytes, totalBytes, retries());
+    }
+
+    private int retries() {
+        return receivedBytes > earlierBytes ? 0 : earlierRetries;
     }
 
     public long receivedBytes() {
         return receivedBytes;
     }
 
-    public void cancel() {
-        cancelled = true;
-        awaited.cancel(false);
+    /** Returns the index of the checkpoint; -1 until the sender has offered one. */
+    public long index() {
+        CheckpointOffer offered = offer;
+        return offered == null ? -1 : offered.index();
     }
 
-    /**
-     * Returns the checkpoint, synced. After a failure, nothing of it is left on the disk.
-     *
-     * @param minIndex the other member refuses if its checkpoint is older
-     */
-    public Described run(long minIndex) throws IOException {
-        CheckpointOffer offer =
-                CheckpointOffer.decode(ask(new CheckpointRequest(Step.BEGIN, group, 0, 0, minIndex), 1));
+    /** Ends the download, and keeps its parts. One that has all its files may still succeed. */
+    public void cancel() {
+        hide.run();
+        calls.cancel();
+    }
+
+    /** Says that the checkpoint has served its purpose. */
+    public void installed() {
+        installed = true;
+        hide.run();
+    }
+
+    private T run(Permit permit, Check<T> check) {
         try {
-            Files.createDirectories(directory);
-            for (int file = 0; file < offer.files().size(); file++) {
-                fetch(offer, file);
+            receive(permit);
+            phase = Phase.INSTALLING;
+            try {
+                parts.assemble(offer.files(), target);
+                StateCheckpoint checkpoint = new StateCheckpoint(offer.epoch(), offer.index(), target);
+                return check.accept(new Described(checkpoint, offer.note()), offer.hasAllChecksums());
+            } catch (IOException | RuntimeException | Error e) {
+                DurableFiles.deleteTree(target);
+                throw e;
             }
-            DurableFiles.syncTree(directory);
-            return new Described(new StateCheckpoint(offer.epoch(), offer.index(), directory), offer.note());
-        } catch (IOException | RuntimeException | Error e) {
-            DurableFiles.deleteTree(directory);
+        } catch (IOException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private void receive(Permit permit) throws IOException {
+        boolean resumesLater = false;
+        try {
+            while (!tryToReceive(permit)) {
+                phase = Phase.WAITING;
+                calls.pause(POLL_NANOS);
+            }
+        } catch (InterruptedIOException e) {
+            resumesLater = true;
             throw e;
         } finally {
-            peer.apply(new CheckpointRequest(Step.END, group, offer.id(), 0, 0).encode());
+            if (offer != null) {
+                calls.tell(CheckpointRequest.end(order.group(), offer.id(), resumesLater));
+            }
         }
     }
 
-    private void fetch(CheckpointOffer offer, int number) throws IOException {
-        Part part = offer.files().get(number);
-        Path file = directory.resolve(part.name());
-        Files.createDirectories(file.getParent());
-        long totalBytes = offer.files().stream().mapToLong(Part::sizeBytes).sum();
-        try (OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW)) {
-            long offset = 0;
+    /** Returns false if the sender is busy, or has failed and is worth waiting for. */
+    private boolean tryToReceive(Permit permit) throws IOException {
+        try {
+            Bytes answer = calls.ask(CheckpointRequest.begin(order.group(), receiver, order.minIndex()), 1);
+            if (answer.isEmpty()) {
+                return false;
+            }
+            accept(CheckpointOffer.decode(answer));
+            for (; nextFile < offer.files().size(); nextFile++) {
+                fetch(offer.files().get(nextFile), permit);
+            }
+            return true;
+        } catch (CallFailedException e) {
+            long worthNanos = Math.max(lastChunkNanos - firstOfferNanos, (totalBytes - missingBytes) * NANOS_PER_BYTE);
+            if (offer == null
+                    || !offer.resumable()
+                    || System.nanoTime() - lastChunkNanos > Math.min(worthNanos, MAX_OUTAGE_NANOS)) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void accept(CheckpointOffer next) throws IOException {
+        CheckpointOffer before = offer;
+        offer = next;
+        phase = Phase.RECEIVING;
+        if (before == null) {
+            firstOfferNanos = System.nanoTime();
+            lastChunkNanos = firstOfferNanos;
+        } else if (before.id() == next.id()) {
+            return;
+        }
+        if (!next.resumable()) {
+            parts.delete();
+        }
+        nextFile = 0;
+        completeBytes = 0;
+        receivedBytes = 0;
+        totalBytes = next.sizeBytes();
+        missingBytes = totalBytes - parts.keepFor(next.files());
+    }
+
+    private void fetch(Part part, Permit permit) throws IOException {
+        Path file = parts.placeOf(part);
+        CRC32C crc = new CRC32C();
+        long offset = keepEqualStart(part, file, crc);
+        try (FileOutputStream out = new FileOutputStream(file.toFile(), true)) {
+            long syncedOffset = offset;
             while (offset < part.sizeBytes()) {
-                room.require(totalBytes - receivedBytes);
-                Bytes chunk = ask(new CheckpointRequest(Step.READ, group, offer.id(), number, offset), ATTEMPTS);
-                if (chunk.isEmpty() || chunk.length() > part.sizeBytes() - offset) {
-                    throw new IOException("a chunk of " + chunk.length() + " bytes does not fit at offset " + offset
-                            + " of " + part.name() + ", which has " + part.sizeBytes());
-                }
+                Bytes chunk = read(part, offset);
                 chunk.writeTo(out);
+                chunk.addTo(crc);
                 offset += chunk.length();
-                receivedBytes += chunk.length();
+                missingBytes -= chunk.length();
+                receivedBytes = completeBytes + offset;
+                if (offset - syncedOffset >= SYNC_BYTES || offset == part.sizeBytes()) {
+                    out.getFD().sync();
+                    syncedOffset = offset;
+                }
+                lastChunkNanos = System.nanoTime();
+                calls.pause(permit.pace(chunk.length(), lastChunkNanos));
             }
         }
+        int found = (int) crc.getValue();
+        if (part.crc32c().orElse(found) != found) {
+            Files.delete(file);
+            throw new IOException(String.format(
+                    Locale.ROOT,
+                    "the sender's file %s is damaged: it has checksum %08x, written was %08x",
+                    part.name(),
+                    found,
+                    part.crc32c().get()));
+        }
+        completeBytes += part.sizeBytes();
     }
 
-    private Bytes ask(CheckpointRequest request, int attempts) throws IOException {
-        for (int attempt = 1; ; attempt++) {
-            try {
-                awaited = peer.apply(request.encode()).thenApply(CheckpointRequest::verified);
-                if (cancelled) {
-                    awaited.cancel(false);
-                    throw new CancellationException();
+    private Bytes read(Part part, long offset) throws IOException {
+        try {
+            order.room().require(missingBytes);
+        } catch (IOException e) {
+            parts.delete();
+            throw e;
+        }
+        Bytes chunk = ask(Step.READ, offset);
+        if (chunk.isEmpty() || chunk.length() > part.sizeBytes() - offset) {
+            throw new IOException("a chunk of " + chunk.length() + " bytes does not fit at offset " + offset + " of "
+                    + part.name() + ", which has " + part.sizeBytes());
+        }
+        return chunk;
+    }
+
+    /** Cuts a file of an earlier attempt where it differs from the sender's, and returns the length that remains. */
+    private long keepEqualStart(Part part, Path file, CRC32C crc) throws IOException {
+        long present = file.toFile().length();
+        long equal = present == 0 ? 0 : equalBytes(part, file, present, crc);
+        if (equal < present) {
+            if (present < part.sizeBytes()) {
+                DurableFiles.truncate(file, equal);
+            } else {
+                Files.delete(file); // A complete file may have further links, so it is never changed.
+                crc.reset();
+                equal = 0;
+            }
+            missingBytes += present - equal;
+        }
+        receivedBytes = completeBytes + equal;
+        return equal;
+    }
+
+    private long equalBytes(Part part, Path file, long present, CRC32C crc) throws IOException {
+        long equal = 0;
+        Bytes digests = Bytes.EMPTY;
+        int position = 0;
+        try (InputStream in = new FileInputStream(file.toFile())) {
+            while (equal < part.sizeBytes() && present <= part.sizeBytes()) {
+                int length = (int) Math.min(BlockDigests.BLOCK_BYTES, part.sizeBytes() - equal);
+                if (equal + length > present) {
+                    break;
                 }
-                return awaited.get();
-            } catch (ExecutionException e) {
-                if (attempt == attempts) {
-                    throw new IOException(e.getCause().getMessage(), e.getCause());
+                if (position == digests.length()) {
+                    digests = ask(Step.COMPARE, equal);
+                    position = 0;
                 }
-            } catch (CancellationException e) {
-                throw new InterruptedIOException("the transfer was cancelled");
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the transfer was interrupted");
+                byte[] block = in.readNBytes(length);
+                if (BlockDigests.of(block, length) != digests.longAt(position)) {
+                    break;
+                }
+                crc.update(block);
+                position += Long.BYTES;
+                equal += length;
+                receivedBytes = completeBytes + equal;
             }
         }
+        return equal;
+    }
+
+    private Bytes ask(Step step, long offset) throws IOException {
+        return calls.ask(
+                new CheckpointRequest(step, order.group(), offer.id(), nextFile, offset), SenderCalls.ATTEMPTS);
     }
 }

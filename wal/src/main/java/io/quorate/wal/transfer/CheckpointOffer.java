@@ -3,23 +3,32 @@ package io.quorate.wal.transfer;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A checkpoint that a member holds ready for a transfer. On the wire it is its components in order, as {@link Encoder} writes them.
+ * Only a resumable offer ends with the files' checksums, because release 0.5 refuses further bytes.
  *
  * @param id names the transfer in later requests
  * @param epoch the epoch under which the node keeps the checkpoint
  * @param index the last index that the checkpoint covers
  * @param note what the engine must know at that index
+ * @param resumable whether both ends can compare files
  */
-record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> files) {
+record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> files, boolean resumable) {
     /**
      * One file.
      *
      * @param name a relative path with slashes, which cannot lead out of the checkpoint's directory
+     * @param crc32c what the checkpoint's manifest says, if the sender can read that
      */
-    record Part(String name, long sizeBytes) {
+    record Part(String name, long sizeBytes, Optional<Integer> crc32c) {
+        Part(String name, long sizeBytes) {
+            this(name, sizeBytes, Optional.empty());
+        }
+
         Part {
             for (String step : name.split("/", -1)) {
                 if (step.isEmpty() || step.equals(".") || step.equals("..") || step.contains("\\")) {
@@ -40,21 +49,33 @@ record CheckpointOffer(long id, long epoch, long index, Bytes note, List<Part> f
         return files.stream().mapToLong(Part::sizeBytes).sum();
     }
 
+    boolean hasAllChecksums() {
+        return !files.isEmpty() && files.stream().allMatch(file -> file.crc32c().isPresent());
+    }
+
     Bytes encode() {
         Encoder out = new Encoder().u64(id).number(epoch).number(index).bytes(note);
-        return out.list(files, (to, file) -> to.text(file.name()).number(file.sizeBytes()))
-                .toBytes();
+        out.list(files, (to, file) -> to.text(file.name()).number(file.sizeBytes()));
+        if (resumable) {
+            files.forEach(file -> out.optional(file.crc32c(), Encoder::i32));
+        }
+        return out.toBytes();
     }
 
     static CheckpointOffer decode(Bytes bytes) {
-        return Decoder.decode(
-                "the description of a checkpoint",
-                bytes,
-                in -> new CheckpointOffer(
-                        in.u64(),
-                        in.counter(),
-                        in.counter(),
-                        in.bytes(),
-                        in.list(from -> new Part(from.text(), from.counter()))));
+        return Decoder.decode("the description of a checkpoint", bytes, CheckpointOffer::read);
+    }
+
+    private static CheckpointOffer read(Decoder in) {
+        long id = in.u64();
+        long epoch = in.counter();
+        long index = in.counter();
+        Bytes note = in.bytes();
+        List<Part> files = new ArrayList<>(in.list(from -> new Part(from.text(), from.counter())));
+        boolean resumable = in.remaining() > 0;
+        if (resumable) {
+            files.replaceAll(file -> new Part(file.name(), file.sizeBytes(), in.optional(Decoder::i32)));
+        }
+        return new CheckpointOffer(id, epoch, index, note, files, resumable);
     }
 }

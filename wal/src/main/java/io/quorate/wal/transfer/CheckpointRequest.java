@@ -11,17 +11,38 @@ import java.util.UUID;
  * <pre>
  * version:1 step:1 group:16 transfer:8 file:4 offset:8
  * </pre>
+ *
+ * <p>In {@code BEGIN} and {@code END}, a file number of 1 says that the receiver can resume. Release 0.5 sends 0 there, and ignores it.
  */
 public record CheckpointRequest(Step step, UUID group, long transfer, int file, long offset) {
     private static final byte VERSION = 1;
+    private static final int RESUMES = 1;
 
     /** The ordinal is the code on the wire. */
     public enum Step {
-        /** Answered with a {@link CheckpointOffer}. The offset is the lowest index that is of use to the receiver. */
+        /**
+         * Answered with a {@link CheckpointOffer}. The offset is the lowest index that is of use to the receiver. One that can resume
+         * names itself in place of a transfer, and gets an empty answer while the sender has no permit.
+         */
         BEGIN,
         /** Answered with the next chunk of a file. */
         READ,
-        END
+        /** Frees the sender's permit, and also its links unless the receiver wants to resume. */
+        END,
+        /** Answered with the {@link BlockDigests} of the next blocks of a file, of eight bytes each. The offer must be resumable. */
+        COMPARE
+    }
+
+    static CheckpointRequest begin(UUID group, long receiver, long minIndex) {
+        return new CheckpointRequest(Step.BEGIN, group, receiver, RESUMES, minIndex);
+    }
+
+    static CheckpointRequest end(UUID group, long transfer, boolean resumesLater) {
+        return new CheckpointRequest(Step.END, group, transfer, resumesLater ? RESUMES : 0, 0);
+    }
+
+    boolean resumes() {
+        return file == RESUMES;
     }
 
     public Bytes encode() {

@@ -1,6 +1,9 @@
 package io.quorate.wal.transfer;
 
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.engine.TransferBudget.Permit;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.transfer.CheckpointOffer.Part;
@@ -10,22 +13,26 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Serves checkpoints to members that are too far behind for the log. A transfer reads from hard links, so later checkpoints cannot take
- * its files away. Thread-safe; its methods wait for the disk.
+ * its files away. A silent receiver first loses its permit, and later the links; if it returns before that, it is offered the same
+ * checkpoint. Thread-safe.
  */
 public final class CheckpointSender {
-    static final int CHUNK_BYTES = 1 << 20;
-    private static final int MAX_TRANSFERS = 64;
-    private static final long LEASE_NANOS = TimeUnit.SECONDS.toNanos(60);
+    private static final int BLOCKS_PER_COMPARISON = 32;
+    private static final long PERMIT_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long LINKS_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     /** A checkpoint with what the engine must know at its index. */
     public record Described(StateCheckpoint checkpoint, Bytes note) {}
@@ -34,116 +41,252 @@ public final class CheckpointSender {
     public interface Source {
         Described newest(UUID group) throws IOException;
 
+        /** Is called once before {@link #newest}, when a new transfer has its permit. */
+        default void prepare(UUID group) throws IOException {}
+
+        /** Returns what {@link io.quorate.wal.engine.EngineContext#checksumsOf} does. */
+        default Map<String, Integer> checksumsOf(Path checkpoint) throws IOException {
+            return Map.of();
+        }
+
+        /** Returns true for a file that the engine has put among those of a checkpoint. */
+        default boolean omits(String file) {
+            return false;
+        }
+
+        /** Returns true for a group whose transfers are outside the budget. */
+        default boolean isUrgent(UUID group) {
+            return false;
+        }
+
         /** Is told of each step of a transfer, because the receiver may need the log after the checkpoint. */
         default void sending(UUID group, long index, long sizeBytes) {}
     }
 
-    private record Transfer(UUID group, CheckpointOffer offer, long usedNanos) {}
+    private record Answer(Bytes body, long delayNanos) {}
+
+    private final class Transfer {
+        private final UUID group;
+        private final long receiver;
+        private final CheckpointOffer offer;
+        private final long sizeBytes;
+        private Optional<Permit> permit;
+        private boolean ended;
+        private volatile long usedNanos = System.nanoTime();
+
+        Transfer(CheckpointRequest begin, CheckpointOffer offer, Permit permit) {
+            this.group = begin.group();
+            this.receiver = begin.transfer();
+            this.offer = offer;
+            this.sizeBytes = offer.sizeBytes();
+            this.permit = Optional.of(permit);
+        }
+
+        /** Notes a request, and returns the permit unless it was lost and no other is free. */
+        Optional<Permit> use() {
+            usedNanos = System.nanoTime();
+            source.sending(group, offer.index(), sizeBytes);
+            boolean urgent = source.isUrgent(group);
+            synchronized (this) {
+                if (permit.isEmpty() && !ended) {
+                    permit = budget.sending().tryAcquire(urgent);
+                }
+                return permit;
+            }
+        }
+
+        synchronized void release(boolean permanently) {
+            ended |= permanently;
+            permit.ifPresent(Permit::close);
+            permit = Optional.empty();
+        }
+    }
 
     private final Path directory;
     private final Source source;
+    private final TransferBudget budget;
     private final Map<Long, Transfer> transfers = new ConcurrentHashMap<>();
 
     /** @param directory for the links; what an earlier process left there is deleted */
-    public CheckpointSender(Path directory, Source source) throws IOException {
+    public CheckpointSender(Path directory, Source source, TransferBudget budget) throws IOException {
         this.directory = directory;
         this.source = source;
+        this.budget = budget;
         DurableFiles.deleteTree(directory);
     }
 
-    public Bytes answer(CheckpointRequest request) throws IOException {
-        Bytes answer =
-                switch (request.step()) {
-                    case BEGIN -> begin(request.group(), request.offset()).encode();
-                    case READ -> read(request);
-                    case END -> {
-                        end(request.transfer());
-                        yield Bytes.EMPTY;
-                    }
-                };
-        return CheckpointRequest.withChecksum(answer);
+    /** Reads on the given executor. An answer that the rate holds back occupies no thread. */
+    public CompletableFuture<Bytes> answer(CheckpointRequest request, Executor disk) {
+        return CompletableFuture.supplyAsync(() -> answer(request), disk)
+                .thenCompose(answer -> answer.delayNanos() == 0
+                        ? CompletableFuture.completedFuture(answer.body())
+                        : CompletableFuture.supplyAsync(
+                                answer::body,
+                                CompletableFuture.delayedExecutor(answer.delayNanos(), TimeUnit.NANOSECONDS, disk)));
     }
 
-    private CheckpointOffer begin(UUID group, long minIndex) throws IOException {
-        if (transfers.size() >= MAX_TRANSFERS) {
-            throw new IOException("this node is sending " + MAX_TRANSFERS + " checkpoints already");
+    private Answer answer(CheckpointRequest request) {
+        try {
+            return switch (request.step()) {
+                case BEGIN -> atOnce(begin(request));
+                case READ -> read(request);
+                case COMPARE -> atOnce(digests(request));
+                case END -> {
+                    end(request.transfer(), request.resumes());
+                    yield atOnce(Bytes.EMPTY);
+                }
+            };
+        } catch (IOException e) {
+            throw new UncheckedIOException(e.getMessage(), e);
         }
-        Described newest = source.newest(group);
-        StateCheckpoint checkpoint = newest.checkpoint();
-        if (checkpoint.index() < minIndex) {
-            throw new IOException(
-                    "the newest checkpoint is at index " + checkpoint.index() + ", but " + minIndex + " is needed");
+    }
+
+    private static Answer atOnce(Bytes body) {
+        return new Answer(CheckpointRequest.withChecksum(body), 0);
+    }
+
+    private Bytes begin(CheckpointRequest request) throws IOException {
+        for (Transfer earlier : transfers.values()) {
+            if (request.resumes() && earlier.receiver == request.transfer() && earlier.group.equals(request.group())) {
+                if (earlier.offer.index() >= request.offset()) {
+                    return earlier.use().isPresent() ? earlier.offer.encode() : Bytes.EMPTY;
+                }
+                end(earlier.offer.id(), false);
+            }
+        }
+        Optional<Permit> permit = budget.sending().tryAcquire(source.isUrgent(request.group()));
+        if (permit.isEmpty()) {
+            if (request.resumes()) {
+                return Bytes.EMPTY;
+            }
+            throw busy();
         }
         long id = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
+        Transfer transfer;
         try {
-            List<Part> files = link(checkpoint.directory(), linksOf(id));
-            // Files go missing only when the checkpoint is deleted, which begins after a newer one exists.
-            if (source.newest(group).checkpoint().index() != checkpoint.index()) {
-                throw new IOException("the checkpoint was replaced while its transfer began");
-            }
-            CheckpointOffer offer =
-                    new CheckpointOffer(id, checkpoint.epoch(), checkpoint.index(), newest.note(), files);
-            transfers.put(id, new Transfer(group, offer, System.nanoTime()));
-            source.sending(group, offer.index(), offer.sizeBytes());
-            return offer;
-        } catch (IOException | RuntimeException e) {
+            transfer = new Transfer(request, offer(id, request), permit.get());
+        } catch (IOException | RuntimeException | Error e) {
+            permit.get().close();
             DurableFiles.deleteTree(linksOf(id));
             throw e;
         }
+        transfers.put(id, transfer);
+        transfer.use();
+        return transfer.offer.encode();
+    }
+
+    private IOException busy() {
+        return new IOException("the sender is busy with " + budget.sending().active() + " other checkpoints");
+    }
+
+    private CheckpointOffer offer(long id, CheckpointRequest request) throws IOException {
+        source.prepare(request.group());
+        Described newest = source.newest(request.group());
+        StateCheckpoint checkpoint = newest.checkpoint();
+        if (checkpoint.index() < request.offset()) {
+            throw new IOException("the newest checkpoint is at index " + checkpoint.index() + ", but "
+                    + request.offset() + " is needed");
+        }
+        List<Part> files = link(checkpoint.directory(), linksOf(id));
+        // Files go missing only when the checkpoint is deleted, which begins after a newer one exists.
+        if (source.newest(request.group()).checkpoint().index() != checkpoint.index()) {
+            throw new IOException("the checkpoint was replaced while its transfer began");
+        }
+        return new CheckpointOffer(id, checkpoint.epoch(), checkpoint.index(), newest.note(), files, request.resumes());
     }
 
     private Path linksOf(long id) {
         return directory.resolve(Long.toString(id));
     }
 
-    private static List<Part> link(Path from, Path to) throws IOException {
+    private List<Part> link(Path from, Path to) throws IOException {
         Files.createDirectories(to);
+        Map<String, Integer> checksums = new HashMap<>(source.checksumsOf(from));
         List<Part> files = new ArrayList<>();
-        try (Stream<Path> tree = Files.walk(from)) {
-            for (Path file : tree.filter(Files::isRegularFile).sorted().toList()) {
+        for (Path file : ReceivedParts.filesIn(from)) {
+            String name = from.relativize(file).toString().replace('\\', '/');
+            if (!source.omits(name)) {
                 Path link = Files.createLink(to.resolve(Integer.toString(files.size())), file);
-                files.add(new Part(from.relativize(file).toString().replace('\\', '/'), Files.size(link)));
+                files.add(new Part(name, Files.size(link), Optional.ofNullable(checksums.remove(name))));
             }
-        } catch (UncheckedIOException e) {
-            throw e.getCause();
+        }
+        if (!checksums.isEmpty()) {
+            throw new IOException("the checkpoint " + from + " lacks " + checksums.size() + " of its files, such as "
+                    + checksums.keySet().iterator().next());
         }
         return files;
     }
 
-    private Bytes read(CheckpointRequest request) throws IOException {
-        Transfer transfer = transfers.computeIfPresent(
-                request.transfer(), (id, old) -> new Transfer(old.group(), old.offer(), System.nanoTime()));
+    private Answer read(CheckpointRequest request) throws IOException {
+        Permit permit = use(request);
+        try (RandomAccessFile file = open(request)) {
+            byte[] chunk = new byte[(int) Math.min(budget.chunkBytes(), file.length() - request.offset())];
+            long delayNanos = permit.pace(chunk.length, System.nanoTime());
+            file.readFully(chunk);
+            return new Answer(CheckpointRequest.withChecksum(Bytes.wrap(chunk)), delayNanos);
+        }
+    }
+
+    private Bytes digests(CheckpointRequest request) throws IOException {
+        use(request);
+        Encoder out = new Encoder();
+        try (RandomAccessFile file = open(request)) {
+            long left = file.length() - request.offset();
+            byte[] block = new byte[(int) Math.min(BlockDigests.BLOCK_BYTES, left)];
+            for (int count = 0; count < BLOCKS_PER_COMPARISON && left > 0; count++) {
+                int length = (int) Math.min(block.length, left);
+                file.readFully(block, 0, length);
+                out.u64(BlockDigests.of(block, length));
+                left -= length;
+            }
+        }
+        return out.toBytes();
+    }
+
+    /** Checks a request for a part of a file. */
+    private Permit use(CheckpointRequest request) throws IOException {
+        Transfer transfer = transfers.get(request.transfer());
         if (transfer == null) {
             throw new IOException("transfer " + request.transfer() + " is unknown or has expired");
         }
-        CheckpointOffer offer = transfer.offer();
-        source.sending(transfer.group(), offer.index(), offer.sizeBytes());
-        List<Part> files = offer.files();
+        List<Part> files = transfer.offer.files();
         int number = request.file();
         long size = number < 0 || number >= files.size() ? 0 : files.get(number).sizeBytes();
         if (request.offset() < 0 || request.offset() >= size) {
             throw new IOException("the checkpoint has no byte " + request.offset() + " in file " + number);
         }
-        byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, size - request.offset())];
-        Path link = linksOf(request.transfer()).resolve(Integer.toString(number));
-        try (RandomAccessFile file = new RandomAccessFile(link.toFile(), "r")) {
+        return transfer.use().orElseThrow(this::busy);
+    }
+
+    private RandomAccessFile open(CheckpointRequest request) throws IOException {
+        Path link = linksOf(request.transfer()).resolve(Integer.toString(request.file()));
+        RandomAccessFile file = new RandomAccessFile(link.toFile(), "r");
+        try {
             file.seek(request.offset());
-            file.readFully(chunk);
-        }
-        return Bytes.wrap(chunk);
-    }
-
-    private void end(long id) throws IOException {
-        if (transfers.remove(id) != null) {
-            DurableFiles.deleteTree(linksOf(id));
+            return file;
+        } catch (IOException e) {
+            try (file) {
+                throw e;
+            }
         }
     }
 
-    /** Ends the transfers whose receivers have gone silent. */
+    private void end(long id, boolean keepsLinks) throws IOException {
+        Transfer transfer = keepsLinks ? transfers.get(id) : transfers.remove(id);
+        if (transfer != null) {
+            transfer.release(!keepsLinks);
+            if (!keepsLinks) {
+                DurableFiles.deleteTree(linksOf(id));
+            }
+        }
+    }
+
+    /** Takes the permits, and later the links, from the transfers whose receivers have gone silent. Waits for the disk. */
     public void expire(long nowNanos) throws IOException {
         for (Transfer transfer : transfers.values()) {
-            if (nowNanos - transfer.usedNanos() > LEASE_NANOS) {
-                end(transfer.offer().id());
+            long silentNanos = nowNanos - transfer.usedNanos;
+            if (silentNanos > PERMIT_NANOS) {
+                end(transfer.offer.id(), silentNanos <= LINKS_NANOS);
             }
         }
     }

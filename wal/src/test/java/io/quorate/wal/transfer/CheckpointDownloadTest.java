@@ -2,24 +2,43 @@ package io.quorate.wal.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.quorate.topology.Incarnation;
+import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
+import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.engine.TransferProgress;
+import io.quorate.wal.engine.TransferProgress.Phase;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.transfer.CheckpointOffer.Part;
+import io.quorate.wal.transfer.CheckpointReceiver.Order;
 import io.quorate.wal.transfer.CheckpointRequest.Step;
 import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntPredicate;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,104 +46,311 @@ import org.junit.jupiter.api.io.TempDir;
 class CheckpointDownloadTest {
     private static final UUID GROUP = new UUID(1, 2);
     private static final Bytes NOTE = Bytes.utf8("note");
+    private static final int MIB = 1 << 20;
+    private static final long FAST = 1L << 40;
+    private static final long HOUR = TimeUnit.HOURS.toNanos(1);
 
     @TempDir
     Path root;
 
-    private final byte[] large = new byte[2 * CheckpointSender.CHUNK_BYTES + 5];
-    private final List<Long> sent = new ArrayList<>();
-    private CheckpointSender sender;
+    private final ExecutorService threads = Executors.newCachedThreadPool();
+    private final Map<String, byte[]> files = new HashMap<>();
+    private final Map<String, Integer> manifest = new HashMap<>();
+    private final List<Long> held = new CopyOnWriteArrayList<>();
+    private final AtomicLong sentBytes = new AtomicLong();
+
+    private volatile long index = 40;
+    private volatile CheckpointSender sender;
+    private volatile boolean filesChecked;
+    private TransferBudget sending;
+    private TransferBudget receiving;
+    private CheckpointReceiver receiver;
     private CopyRoom room = CopyRoom.UNLIMITED;
-    private int calls;
 
     @BeforeEach
-    void writeCheckpoint() throws IOException {
-        new Random(1).nextBytes(large);
-        Path checkpoint = root.resolve("checkpoint");
-        Files.createDirectories(checkpoint.resolve("sub"));
-        Files.write(checkpoint.resolve("sub/large"), large);
-        Files.createFile(checkpoint.resolve("empty"));
-        sender = new CheckpointSender(root.resolve("out"), new CheckpointSender.Source() {
+    void start() throws IOException {
+        write("a", random(1, 3 * MIB));
+        write("empty", new byte[0]);
+        write("sub/b", random(2, 4 * MIB + 5));
+        startSender();
+        startReceiver();
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        threads.shutdownNow();
+        assertThat(threads.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
+    }
+
+    private static byte[] random(int seed, int length) {
+        byte[] content = new byte[length];
+        new Random(seed).nextBytes(content);
+        return content;
+    }
+
+    private void write(String name, byte[] content) throws IOException {
+        remove(name);
+        Path file = root.resolve("checkpoint").resolve(name);
+        Files.createDirectories(file.getParent());
+        Files.write(file, content);
+        files.put(name, content);
+        manifest.put(name, Bytes.wrap(content).crc32c());
+    }
+
+    private byte[] remove(String name) throws IOException {
+        Files.deleteIfExists(root.resolve("checkpoint").resolve(name));
+        manifest.remove(name);
+        return files.remove(name);
+    }
+
+    private long totalBytes() {
+        return files.values().stream().mapToLong(content -> content.length).sum();
+    }
+
+    private void startSender() throws IOException {
+        sending = new TransferBudget(1, FAST);
+        CheckpointSender.Source source = new CheckpointSender.Source() {
             @Override
             public Described newest(UUID group) {
-                return new Described(new StateCheckpoint(3, 40, checkpoint), NOTE);
+                return new Described(new StateCheckpoint(3, index, root.resolve("checkpoint")), NOTE);
             }
 
             @Override
-            public void sending(UUID group, long index, long sizeBytes) {
-                sent.add(index);
+            public Map<String, Integer> checksumsOf(Path checkpoint) {
+                return manifest;
             }
+
+            @Override
+            public void sending(UUID group, long sentIndex, long sizeBytes) {
+                held.add(sentIndex);
+            }
+        };
+        sender = new CheckpointSender(root.resolve("out"), source, sending);
+    }
+
+    private void startReceiver() throws IOException {
+        receiving = new TransferBudget(1, FAST);
+        PeerId self = new PeerId(new NodeId("n2"), new Incarnation(1));
+        receiver = new CheckpointReceiver(root.resolve("in"), self, receiving, threads);
+    }
+
+    private CompletableFuture<Bytes> deliver(CheckpointRequest request) {
+        return sender.answer(request, Runnable::run).thenApply(answer -> {
+            sentBytes.addAndGet(request.step() == Step.READ ? answer.length() - Integer.BYTES : 0);
+            return answer;
         });
     }
 
-    private CheckpointDownload download(IntPredicate garbled) {
-        return new CheckpointDownload(
-                GROUP,
-                request -> {
-                    try {
-                        byte[] answer =
-                                sender.answer(CheckpointRequest.decode(request)).toArray();
-                        DurableFiles.deleteTree(root.resolve("checkpoint"));
-                        answer[0] ^= (byte) (garbled.test(++calls) ? 1 : 0);
-                        return CompletableFuture.completedFuture(Bytes.wrap(answer));
-                    } catch (IOException e) {
-                        return CompletableFuture.failedFuture(e);
-                    }
-                },
-                root.resolve("in"),
-                room);
+    private CheckpointDownload<Described> download(
+            UUID group, long minIndex, Function<CheckpointRequest, CompletableFuture<Bytes>> network) {
+        Order order = new Order(group, minIndex, false, bytes -> network.apply(CheckpointRequest.decode(bytes)), room);
+        return receiver.start(order, (received, checked) -> {
+            filesChecked = checked;
+            return received;
+        });
+    }
+
+    private Described fetch(Function<CheckpointRequest, CompletableFuture<Bytes>> network) {
+        return download(GROUP, 0, network).result().join();
+    }
+
+    /** Stops a download after some further chunks. The sender learns nothing of that, as after a crash. */
+    private void cutAfter(int chunks) {
+        AtomicInteger reads = new AtomicInteger();
+        CompletableFuture<Void> cut = new CompletableFuture<>();
+        CheckpointDownload<Described> download = download(GROUP, 0, request -> {
+            if (request.step() == Step.READ && reads.incrementAndGet() > chunks) {
+                cut.complete(null);
+            }
+            return cut.isDone() ? new CompletableFuture<>() : deliver(request);
+        });
+        CompletableFuture.anyOf(cut, download.result()).join();
+        download.cancel();
+        assertThatThrownBy(download.result()::join).hasMessageContaining("cancelled");
+    }
+
+    private void assertComplete(Described received) throws IOException {
+        Path directory = received.checkpoint().directory();
+        assertThat(ReceivedParts.filesIn(directory)).hasSize(files.size());
+        files.forEach((name, content) -> assertThat(directory.resolve(name)).hasBinaryContent(content));
+        assertThat(root.resolve("in").toFile().list())
+                .containsExactly(directory.getFileName().toString());
     }
 
     @Test
     void aCheckpointArrivesWholeAlthoughItIsDeletedAndAChunkIsGarbledOnce() throws IOException {
-        CheckpointDownload download = download(call -> call == 3);
-        assertThat(download.run(40)).isEqualTo(new Described(new StateCheckpoint(3, 40, root.resolve("in")), NOTE));
-        assertThat(root.resolve("in/sub/large")).hasBinaryContent(large);
-        assertThat(root.resolve("in/empty")).isEmptyFile();
-        assertThat(download.receivedBytes()).isEqualTo(large.length);
-        assertThat(sent).as("the beginning, three chunks and a retry").hasSize(5);
+        AtomicInteger calls = new AtomicInteger();
+        CheckpointDownload<Described> download =
+                download(GROUP, 40, request -> deliver(request).thenApply(answer -> {
+                    try {
+                        DurableFiles.deleteTree(root.resolve("checkpoint"));
+                    } catch (IOException e) {
+                        throw new UncheckedIOException(e);
+                    }
+                    byte[] garbled = answer.toArray();
+                    garbled[0] ^= (byte) (calls.incrementAndGet() == 3 ? 1 : 0);
+                    return Bytes.wrap(garbled);
+                }));
+        Described received = download.result().join();
+
+        assertComplete(received);
+        assertThat(received)
+                .isEqualTo(new Described(
+                        new StateCheckpoint(3, 40, received.checkpoint().directory()), NOTE));
+        assertThat(filesChecked).isTrue();
+        assertThat(held).as("the beginning, eight chunks and a retry").hasSize(10);
+        assertThat(root.resolve("out")).isEmptyDirectory();
+        assertThat(List.of(sending.sending().active(), receiving.receiving().active()))
+                .containsOnly(0);
+        assertThat(receiving.progressOf(GROUP))
+                .contains(new TransferProgress(Phase.INSTALLING, totalBytes(), totalBytes(), 0));
+        download.installed();
+        assertThat(receiving.progressOf(GROUP)).isEmpty();
+    }
+
+    @Test
+    void nothingIsSentTwiceAfterACutAndRestartsOfEitherEnd() throws IOException {
+        cutAfter(2);
+        cutAfter(2);
+        startReceiver();
+        cutAfter(2);
+        startSender();
+
+        assertComplete(fetch(this::deliver));
+        assertThat(sentBytes).hasValue(totalBytes());
+    }
+
+    @Test
+    void aReturningReceiverGetsTheSameCheckpointAlthoughThereIsANewerOne() throws IOException {
+        cutAfter(2);
+        byte[] earlier = files.get("a");
+        write("a", random(3, 3 * MIB));
+        index = 50;
+        startReceiver();
+
+        StateCheckpoint received = fetch(this::deliver).checkpoint();
+
+        assertThat(received.index()).isEqualTo(40);
+        assertThat(received.directory().resolve("a")).hasBinaryContent(earlier);
+        assertThat(held).containsOnly(40L);
+    }
+
+    @Test
+    void aLaterCheckpointReusesEqualFilesUnderAnyNameButNoBytesThatDiffer() throws IOException {
+        cutAfter(6);
+        write("renamed", remove("a"));
+        byte[] changed = remove("sub/b");
+        changed[2 * MIB]++;
+        write("sub/b", changed);
+        index = 50;
+        sentBytes.set(0);
+
+        assertComplete(download(GROUP, 50, this::deliver).result().join());
+        assertThat(sentBytes).hasValue(2 * MIB + 5);
+    }
+
+    @Test
+    void aCompleteFileThatDiffersIsReplacedWithoutChangingItsOtherLinks() throws IOException {
+        Path first = fetch(this::deliver).checkpoint().directory();
+        Path link = Files.createLink(root.resolve("link"), first.resolve("a"));
+        byte[] earlier = files.get("a");
+        byte[] changed = earlier.clone();
+        changed[2 * MIB]++;
+        write("a", changed);
+        manifest.clear();
+        sentBytes.set(0);
+        startReceiver(); // It finds a checkpoint that was never installed.
+
+        assertComplete(fetch(this::deliver));
+        assertThat(sentBytes).hasValue(changed.length);
+        assertThat(link).hasBinaryContent(earlier);
+        assertThat(filesChecked).isFalse();
+    }
+
+    @Test
+    void aDownloadWaitsForASenderThatRestarts() throws IOException {
+        AtomicInteger calls = new AtomicInteger();
+
+        assertComplete(fetch(request -> {
+            try {
+                if (calls.incrementAndGet() == 8) {
+                    startSender();
+                }
+                return deliver(request);
+            } catch (IOException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }));
+        assertThat(sentBytes).hasValue(totalBytes());
+    }
+
+    @Test
+    void damageOnTheSendersDiskEndsTheTransferAtThatFile() {
+        manifest.merge("a", 1, Integer::sum);
+
+        assertThatThrownBy(() -> fetch(this::deliver)).hasMessageContaining("file a is damaged");
+
+        assertThat(sentBytes).hasValue(3 * MIB);
+        assertThat(root.resolve("out")).isEmptyDirectory();
+        assertThat(receiving.progressOf(GROUP)).isEmpty();
+        assertThatThrownBy(() -> fetch(this::deliver)).hasMessageContaining("file a is damaged");
+        CheckpointDownload<Described> third = download(GROUP, 0, request -> new CompletableFuture<>());
+        assertThat(third.progress().retries()).isEqualTo(2);
+    }
+
+    @Test
+    void aCheckpointThatIsIncompleteOrTooOldIsNotOffered() throws IOException {
+        assertThatThrownBy(download(GROUP, 41, this::deliver).result()::join).hasMessageContaining("at index 40");
+        Files.delete(root.resolve("checkpoint/sub/b"));
+        assertThatThrownBy(() -> fetch(this::deliver)).hasMessageContaining("such as sub/b");
+        assertThat(sending.sending().active()).isZero();
         assertThat(root.resolve("out")).isEmptyDirectory();
     }
 
     @Test
-    void aTransferThatStaysGarbledLeavesNothing() {
-        assertThatThrownBy(() -> download(call -> call >= 3).run(0)).hasMessageContaining("wrong checksum");
-        assertThat(root.resolve("in")).doesNotExist();
-        assertThat(root.resolve("out")).isEmptyDirectory();
-    }
+    void aFrozenReceiverLosesItsPermitToAWaitingOneAndLaterItsLinks() throws IOException {
+        deliver(CheckpointRequest.begin(GROUP, 7, 0)).join();
+        CompletableFuture<Bytes> asked = new CompletableFuture<>();
+        CheckpointDownload<Described> waiting = download(
+                GROUP, 0, request -> deliver(request).whenComplete((answer, failure) -> asked.complete(answer)));
+        assertThat(CheckpointRequest.verified(asked.join())).isEqualTo(Bytes.EMPTY);
+        assertThat(waiting.progress()).isEqualTo(new TransferProgress(Phase.WAITING, 0, 0, 0));
 
-    @Test
-    void aCheckpointThatIsNotAheadIsNotFetched() {
-        assertThatThrownBy(() -> download(call -> false).run(41)).hasMessageContaining("at index 40");
-    }
+        sender.expire(System.nanoTime() + TimeUnit.SECONDS.toNanos(31));
 
-    @Test
-    void anAbandonedTransferKeepsItsLinksUntilItExpires() throws IOException {
-        sender.answer(new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0));
-        sender.expire(System.nanoTime());
+        assertComplete(waiting.result().join());
         assertThat(root.resolve("out")).isNotEmptyDirectory();
-        sender.expire(System.nanoTime() + TimeUnit.MINUTES.toNanos(2));
+        sender.expire(System.nanoTime() + HOUR);
         assertThat(root.resolve("out")).isEmptyDirectory();
     }
 
     @Test
-    void aFileNameCannotLeadOutOfTheDirectory() {
-        for (String name : List.of("../x", "/x", "a/../../x", "")) {
-            assertThatThrownBy(() -> new CheckpointOffer.Part(name, 1)).hasMessageContaining("invalid name");
-        }
+    void aSecondDownloadWaitsForTheReceiversPermit() throws IOException {
+        CheckpointDownload<Described> first = download(new UUID(3, 4), 0, request -> new CompletableFuture<>());
+        CheckpointDownload<Described> second = download(GROUP, 0, this::deliver);
+        assertThat(receiving.receiving().waiting()).isEqualTo(1);
+
+        first.cancel();
+
+        assertComplete(second.result().join());
     }
 
     @Test
-    void anOfferThatIsCutOffIsRefused() {
-        Bytes whole = new CheckpointOffer(1, 2, 40, NOTE, List.of(new CheckpointOffer.Part("a", 4))).encode();
-        for (int length = 0; length < whole.length(); length++) {
-            Bytes cut = whole.slice(0, length);
-            assertThatThrownBy(() -> CheckpointOffer.decode(cut)).isInstanceOf(CorruptFormatException.class);
-        }
+    void partsThatNoDownloadAsksForAreDeletedAlsoAfterARestart() throws IOException {
+        cutAfter(2);
+        Files.createDirectories(root.resolve("in/left by release 0.5"));
+        startReceiver();
+        receiver.expire(System.nanoTime() - HOUR);
+        assertThat(root.resolve("in").toFile().list()).containsExactly(GROUP + ".parts");
+
+        receiver.expire(System.nanoTime() + HOUR);
+
+        await().untilAsserted(() -> assertThat(root.resolve("in")).isEmptyDirectory());
     }
 
     @Test
-    void aCopyThatNoLongerFitsEndsAndLeavesNothing() {
+    void aCopyNeedsRoomOnlyForWhatIsMissingAndLeavesNothingIfThatDoesNotFit() {
+        cutAfter(4);
         List<Long> required = new ArrayList<>();
         room = bytes -> {
             required.add(bytes);
@@ -133,9 +359,50 @@ class CheckpointDownloadTest {
             }
         };
 
-        assertThatThrownBy(() -> download(call -> false).run(0)).hasMessage("no room");
+        assertThatThrownBy(() -> fetch(this::deliver)).hasRootCauseMessage("no room");
 
-        assertThat(required).containsExactly((long) large.length, (long) large.length - CheckpointSender.CHUNK_BYTES);
-        assertThat(root.resolve("in")).doesNotExist();
+        assertThat(required).containsExactly(3L * MIB + 5, 2L * MIB + 5);
+        assertThat(root.resolve("in")).isEmptyDirectory();
+    }
+
+    @Test
+    void aSenderThatCannotResumeIsNeverAskedToCompare() throws IOException {
+        cutAfter(4);
+        startSender();
+        sentBytes.set(0);
+
+        assertComplete(fetch(request -> {
+            assertThat(request.step()).isNotEqualTo(Step.COMPARE);
+            return deliver(request.step() == Step.BEGIN ? new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0) : request);
+        }));
+        assertThat(sentBytes).hasValue(totalBytes());
+        assertThat(filesChecked).isFalse();
+    }
+
+    @Test
+    void aReceiverThatCannotResumeGetsTheOfferThatItKnowsOrAnError() {
+        CheckpointRequest begin = new CheckpointRequest(Step.BEGIN, GROUP, 0, 0, 0);
+        Bytes offer = CheckpointRequest.verified(deliver(begin).join());
+
+        Encoder known = new Encoder().u64(offer.longAt(0)).number(3).number(40).bytes(NOTE);
+        known.number(3).text("a").number(3 * MIB).text("empty").number(0);
+        assertThat(offer).isEqualTo(known.text("sub/b").number(4 * MIB + 5).toBytes());
+        assertThatThrownBy(deliver(begin)::join).hasMessageContaining("busy with 1 other");
+    }
+
+    @Test
+    void aFileNameCannotLeadOutOfTheDirectory() {
+        for (String name : List.of("../x", "/x", "a/../../x", "")) {
+            assertThatThrownBy(() -> new Part(name, 1)).hasMessageContaining("invalid name");
+        }
+    }
+
+    @Test
+    void anOfferThatIsCutOffIsRefused() {
+        Bytes whole = new CheckpointOffer(1, 2, 40, NOTE, List.of(new Part("a", 4)), false).encode();
+        for (int length = 0; length < whole.length(); length++) {
+            Bytes cut = whole.slice(0, length);
+            assertThatThrownBy(() -> CheckpointOffer.decode(cut)).isInstanceOf(CorruptFormatException.class);
+        }
     }
 }

@@ -38,7 +38,6 @@ import io.quorate.wal.engine.ClosedGroup;
 import io.quorate.wal.engine.RunningClock;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.Ticker;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
@@ -126,11 +125,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 new LogCacheBudget(Runtime.getRuntime().maxMemory(), pool),
                 crowd);
         directory.reveal();
-        DurableFiles.deleteTree(host.incomingCheckpoints());
-        this.checkpoints = new CheckpointService(
-                host.outgoingCheckpoints(),
-                group -> find(group).map(RatisGroup::state),
-                host.executors().readers());
+        this.checkpoints = new CheckpointService(host, this::find, pool);
+        host.transport().serve(checkpoints); // Before the port opens, or a leader would take this node for an old one.
         this.nodes = new OtherNodes(config, host.peers(), connections, dialer, this, host.executors());
         this.node = new RatisNode(
                 this::server,
@@ -205,7 +201,6 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
             }
         }
         nodes.start();
-        host.transport().serve(checkpoints);
 
         ticker.start(this::tick, failure -> log.error("{} failed; it is tried again", name, failure));
     }
@@ -215,6 +210,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         if (server.getLifeCycleState() == LifeCycle.State.RUNNING) {
             crowd.setGroups(all().count());
         }
+        all().forEach(RatisGroup::expireTransfers);
         checkpoints.expire();
     }
 
@@ -242,7 +238,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     /** Ratis asks for the state machine of each group that it opens. */
     private StateMachine stateMachine(RaftGroupId id) {
         host.file(id.getUuid()).memory().ifPresent(votes -> sync.remember(id, toMemory(votes)));
-        return host.attach(id.getUuid(), driver -> new RatisGroup(driver, node, host, resources))
+        return host.attach(id.getUuid(), driver -> new RatisGroup(driver, node, host, resources, checkpoints))
                 .machine();
     }
 
@@ -363,6 +359,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public void delete(UUID group) throws IOException {
+        checkpoints.discard(group);
         directory.delete(group);
     }
 

@@ -12,6 +12,8 @@ import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.group.ReadProbe;
 import io.quorate.statemachine.raft.replication.CheckpointFetch;
+import io.quorate.statemachine.raft.replication.CheckpointService;
+import io.quorate.statemachine.raft.replication.InvitedFetch;
 import io.quorate.statemachine.raft.replication.RaftContext;
 import io.quorate.statemachine.raft.replication.Senders;
 import io.quorate.statemachine.raft.replication.UnreadableLog;
@@ -37,7 +39,6 @@ import io.quorate.wal.engine.LeaderContact;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.log.Membership;
-import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.recovery.LogSalvage;
 import java.io.File;
 import java.io.IOException;
@@ -50,23 +51,19 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
-import org.apache.ratis.protocol.RaftClientReply;
-import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
-import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
-import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
 import org.apache.ratis.thirdparty.io.grpc.Status;
+import org.apache.ratis.util.LifeCycle;
 
 /** One Ratis division as a {@link ConsensusGroup}, from one opening until it closes. Thread-safe. */
-final class RatisGroup implements ConsensusGroup {
+final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
     /** The time from Ratis' decision to purge until its log thread has done so. */
     private static final long PURGE_SECONDS = 1;
 
@@ -77,6 +74,7 @@ final class RatisGroup implements ConsensusGroup {
     private final Machine machine;
     private final ReadProbe probe;
     private final RatisMembership membership;
+    private final RatisProposals proposals;
     private final Candidacy candidacy;
     private final Campaign campaign;
     private final LeaderSilence silence;
@@ -85,6 +83,8 @@ final class RatisGroup implements ConsensusGroup {
     private final WitnessLeader witness;
     private final GroupResources resources;
     private final EarlyPurge purge;
+    private final InvitedFetch invited;
+    private CompletableFuture<Void> discarding = CompletableFuture.completedFuture(null);
 
     /** Whether a client has asked for this group since it last learned of a leader. */
     private volatile boolean wanted;
@@ -102,6 +102,7 @@ final class RatisGroup implements ConsensusGroup {
         @Override
         public void initialize(RaftServer server, RaftGroupId groupId, RaftStorage storage) throws IOException {
             super.initialize(server, groupId, storage);
+            durability().orElseThrow().install().takeFetchedFrom(invited::take);
             resources.install(server.getDivision(groupId), node.times(), () -> wanted, purge);
         }
 
@@ -127,6 +128,7 @@ final class RatisGroup implements ConsensusGroup {
         public void reinitialize() throws IOException {
             snapshotWaits = false;
             super.reinitialize();
+            invited.installed();
         }
 
         /**
@@ -135,6 +137,7 @@ final class RatisGroup implements ConsensusGroup {
          */
         @Override
         public void close() throws IOException {
+            invited.close();
             super.close();
             if (snapshotWaits
                     && !context.health().isClosing()
@@ -158,8 +161,12 @@ final class RatisGroup implements ConsensusGroup {
         }
     }
 
-    RatisGroup(ReplicaDriver driver, RatisNode node, HostContext host, GroupResources resources) {
-
+    RatisGroup(
+            ReplicaDriver driver,
+            RatisNode node,
+            HostContext host,
+            GroupResources resources,
+            CheckpointService checkpoints) {
         ShardDescriptor shard = driver.state().descriptor();
         UUID group = shard.groupId();
         this.resources = shard.shard().equals(ShardId.METADATA) ? resources.withPrecedence() : resources;
@@ -169,9 +176,10 @@ final class RatisGroup implements ConsensusGroup {
         this.view = new RaftView(node.server(), id, node.addresses(), () -> machine.durability()
                 .map(log -> log.log().truncations())
                 .orElse(-1L));
-        machine.fetchWith(new CheckpointFetch(driver, view, host));
+        machine.fetchWith(new CheckpointFetch(driver, view, host, checkpoints));
+        this.invited = new InvitedFetch(driver, view, checkpoints, host.room());
         Senders senders = new Senders(node.sendDelay(), new UnreadableLog(view, () -> host.checkpoint(group)));
-        this.context = new RaftContext(view, driver.state(), driver.health(), senders, node);
+        this.context = new RaftContext(view, driver.state(), driver.health(), senders, node, checkpoints);
         this.probe = new ReadProbe(view, group, node.peers(), senders);
         senders.reportTo(probe);
         this.campaign = new Campaign(context);
@@ -181,6 +189,7 @@ final class RatisGroup implements ConsensusGroup {
         Executor workers = node.executors().workers();
         Duration election = node.times().longest();
         this.membership = new RatisMembership(context, driver, workers);
+        this.proposals = new RatisProposals(context, membership);
         this.candidacy = new Candidacy(
                 shard.shard(),
                 membership,
@@ -241,7 +250,9 @@ final class RatisGroup implements ConsensusGroup {
 
     @Override
     public long receivedBytes() {
-        return machine.durability().map(log -> log.install().receivedBytes()).orElse(0L);
+        long pushed =
+                machine.durability().map(log -> log.install().receivedBytes()).orElse(0L);
+        return Math.max(pushed, invited.receivedBytes());
     }
 
     /** This takes the read lock of Ratis' log. */
@@ -273,7 +284,7 @@ final class RatisGroup implements ConsensusGroup {
 
     @Override
     public Optional<String> problem() {
-        return context.senders().unreadable().problem().or(() -> machine.durability()
+        return context.senders().unreadable().problem().or(invited::problem).or(() -> machine.durability()
                 .flatMap(log -> log.install().problem(state().appliedIndex().value())));
     }
 
@@ -284,39 +295,7 @@ final class RatisGroup implements ConsensusGroup {
 
     @Override
     public void propose(Proposal proposal) {
-        RatisProposal message = new RatisProposal(proposal);
-        RaftClientRequest request = RaftClientRequest.newBuilder()
-                .setClientId(node.calls().clientId())
-                .setServerId(node.server().get().getId())
-                .setGroupId(id)
-                .setCallId(node.calls().nextCallId())
-                .setMessage(message)
-                .setType(RaftClientRequest.writeRequestType())
-                .build();
-        CompletableFuture<RaftClientReply> reply;
-        try {
-            // The server's method would hand the request to another thread and wait for that one.
-            reply = ((RaftClientAsynchronousProtocol) view.division()).submitClientRequestAsync(request);
-        } catch (IOException e) {
-            reply = CompletableFuture.failedFuture(e);
-        }
-        message.reportPlacement();
-        reply.whenComplete((answer, thrown) -> answered(proposal, answer, thrown));
-    }
-
-    /** Ratis also answers a proposal that was applied, for which this has no effect. */
-    private void answered(Proposal proposal, RaftClientReply answer, Throwable thrown) {
-        if (thrown != null) {
-            proposal.failed(RejectReason.UNAVAILABLE, "submission failed: " + thrown);
-            return;
-        }
-        Throwable failure = answer.getException();
-        if (failure instanceof LeaderSteppingDownException) {
-            membership.refusedAsSteppingDown(); // first: a transfer that waits for this proposal begins when it ends
-        }
-        proposal.failed(
-                failure instanceof ResourceUnavailableException ? RejectReason.QUEUE_FULL : RejectReason.NOT_LEADER,
-                failure == null ? "not applied here" : failure.getMessage());
+        proposals.propose(proposal);
     }
 
     @Override
@@ -466,8 +445,29 @@ final class RatisGroup implements ConsensusGroup {
         return machine.durability().isPresent() && !context.health().isClosing();
     }
 
-    AppliedState state() {
+    @Override
+    public AppliedState state() {
         return context.state();
+    }
+
+    @Override
+    public InvitedFetch invited() {
+        return invited;
+    }
+
+    /** Gives up the checkpoints that no leader sends any more. One thread calls this about once a second. */
+    void expireTransfers() {
+        long now = System.nanoTime();
+        if (machine.getLifeCycleState() == LifeCycle.State.RUNNING) {
+            invited.expire(now);
+        }
+        machine.durability()
+                .filter(log -> isStarted()
+                        && !log.isClosing()
+                        && discarding.isDone()
+                        && log.install().isAbandoned(now))
+                .ifPresent(log -> discarding =
+                        CompletableFuture.runAsync(log.group()::discardAbandonedSnapshot, resources.serverPool()));
     }
 
     /** Called about once a second. */

@@ -6,6 +6,7 @@ import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.apache.ratis.conf.RaftProperties;
 
 /**
@@ -30,6 +31,7 @@ import org.apache.ratis.conf.RaftProperties;
  *     for an entry that takes it along. As much is added to an append when a follower of that majority stalls. From zero, which sends all at
  *     once, to a quarter of {@code electionTimeoutMin}
  * @param frames whether busy streams move from gRPC to plain frames on the same port, where both ends can
+ * @param transfers limits of the checkpoint transfers of all engines
  */
 public record RatisSettings(
         Duration electionTimeoutMin,
@@ -42,7 +44,8 @@ public record RatisSettings(
         long keptBytes,
         BatchLimits batches,
         Duration sendDelay,
-        boolean frames) {
+        boolean frames,
+        TransferLimits transfers) {
     /**
      * Room in a Raft entry around the records of a batch: our header ({@link io.quorate.wal.log.EntryBatch#HEADER_BYTES}), Ratis'
      * own fields, the frame in its log, and {@link WriteLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
@@ -65,6 +68,7 @@ public record RatisSettings(
     private static final Duration DEFAULT_OVERDUE = Duration.ofMillis(400);
 
     public RatisSettings {
+        Objects.requireNonNull(transfers, "transfers");
         if (electionTimeoutMin.toMillis() < 50 || electionTimeoutMax.compareTo(electionTimeoutMin) <= 0) {
             throw new IllegalArgumentException("election timeout of " + electionTimeoutMin + " to " + electionTimeoutMax
                     + ": the minimum must be 50 ms or more, and the maximum above it");
@@ -83,6 +87,35 @@ public record RatisSettings(
                             + " of overhead do not fit an entry of " + appenderBytes
                             + "; Ratis' leader would step down on it");
         }
+    }
+
+    /** Creates settings with the default limits of {@link #transfers}. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
+    public RatisSettings(
+            Duration electionTimeoutMin,
+            Duration electionTimeoutMax,
+            int segmentBytes,
+            int writeBufferBytes,
+            int appenderBytes,
+            int cachedSegmentBytes,
+            int keptEntries,
+            long keptBytes,
+            BatchLimits batches,
+            Duration sendDelay,
+            boolean frames) {
+        this(
+                electionTimeoutMin,
+                electionTimeoutMax,
+                segmentBytes,
+                writeBufferBytes,
+                appenderBytes,
+                cachedSegmentBytes,
+                keptEntries,
+                keptBytes,
+                batches,
+                sendDelay,
+                frames,
+                TransferLimits.DEFAULT);
     }
 
     /** Creates settings with {@link #frames} on. */
@@ -190,22 +223,27 @@ public record RatisSettings(
 
     /** The same with other election timeouts: longer where machines are overloaded, at the price of a slower failover. */
     public RatisSettings withElectionTimeout(Duration min, Duration max) {
-        return with(min, max, batches, sendDelay, frames);
+        return with(min, max, batches, sendDelay, frames, transfers);
     }
 
     /** The same with other limits of the write path. */
     public RatisSettings withBatches(BatchLimits limits) {
-        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay, frames);
+        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay, frames, transfers);
     }
 
     /** The same with another {@link #sendDelay}. */
     public RatisSettings withSendDelay(Duration delay) {
-        return with(electionTimeoutMin, electionTimeoutMax, batches, delay, frames);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, delay, frames, transfers);
     }
 
     /** Returns these settings with {@link #frames} on or off. */
     public RatisSettings withFrames(boolean enabled) {
-        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, enabled);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, enabled, transfers);
+    }
+
+    /** Returns these settings with other limits of checkpoint transfers. */
+    public RatisSettings withTransfers(TransferLimits limits) {
+        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, frames, limits);
     }
 
     /**
@@ -237,7 +275,8 @@ public record RatisSettings(
                 keptBytes,
                 batches,
                 sendDelay,
-                frames);
+                frames,
+                transfers);
     }
 
     RaftProperties toProperties(Path storage) {
@@ -270,7 +309,9 @@ public record RatisSettings(
         p.set("raft.server.log.appender.buffer.byte-limit", appenderBytes + "");
         p.set("raft.server.log.appender.wait-time.min", "0ms");
         p.set("raft.server.log.appender.install.snapshot.enabled", "true");
-        p.set("raft.server.log.appender.snapshot.chunk.size.max", "4MB");
+        p.set(
+                "raft.server.log.appender.snapshot.chunk.size.max",
+                transfers.newBudget().chunkBytes() + "");
         p.set("raft.server.log.purge.upto.snapshot.index", "true");
         p.set("raft.server.log.purge.gap", "1");
         p.set("raft.server.log.corruption.policy", "EXCEPTION");
@@ -305,7 +346,8 @@ public record RatisSettings(
             Duration electionTimeoutMax,
             BatchLimits batches,
             Duration sendDelay,
-            boolean frames) {
+            boolean frames,
+            TransferLimits transfers) {
         return new RatisSettings(
                 electionTimeoutMin,
                 electionTimeoutMax,
@@ -317,6 +359,7 @@ public record RatisSettings(
                 keptBytes,
                 batches,
                 sendDelay,
-                frames);
+                frames,
+                transfers);
     }
 }

@@ -73,7 +73,8 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         this.host = new ShardHost(
                 settings(config, exchange, frames),
                 new RatisProvider(config, () -> services.apply(this), frames),
-                periods);
+                periods,
+                config.raft().transfers().newBudget());
         this.preloads = new Preloads(host.preloads());
         try {
             host.start();

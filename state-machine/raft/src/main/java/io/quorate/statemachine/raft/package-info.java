@@ -8,7 +8,8 @@
  *
  * <p>API: internal, but for {@link io.quorate.statemachine.raft.RatisShardHost}, {@link
  * io.quorate.statemachine.raft.HostConfig}, {@link io.quorate.statemachine.raft.RatisSettings}, {@link
- * io.quorate.statemachine.raft.BatchLimits}, {@link io.quorate.statemachine.raft.ApplicationCatalog}, {@link
+ * io.quorate.statemachine.raft.BatchLimits}, {@link io.quorate.statemachine.raft.TransferLimits}, {@link
+ * io.quorate.statemachine.raft.ApplicationCatalog}, {@link
  * io.quorate.statemachine.raft.TlsFiles} and {@link io.quorate.statemachine.raft.QuorateStateMachine}.
  */
 package io.quorate.statemachine.raft;

@@ -3,7 +3,7 @@ package io.quorate.statemachine.raft.replication;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.Witnesses;
 import io.quorate.statemachine.raft.group.Witnesses.Sending;
-import io.quorate.statemachine.raft.storage.RatisCheckpoints;
+import io.quorate.statemachine.raft.sync.FetchedSnapshot;
 import java.util.List;
 import java.util.Optional;
 import org.apache.ratis.grpc.GrpcConfigKeys;
@@ -12,6 +12,7 @@ import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.statemachine.SnapshotInfo;
 
 /** The part of a leader's sender that decides whether its follower gets a checkpoint, and which. */
@@ -21,14 +22,14 @@ abstract class CheckpointAppender extends GrpcLogAppender implements Senders.Sen
     private final boolean fromWitness;
     private final boolean toWitness;
     private final CheckpointTransfers transfers;
-    /** The follower needs a checkpoint, and may not be sent one now: see {@link Witnesses#inPlaceOf} and {@link io.quorate.statemachine.shard.health.TransferBackoff}. */
+    /** The follower needs a checkpoint, and may not be sent one now: see {@link Witnesses#inPlaceOf} and {@link CheckpointTransfers}. */
     private volatile boolean withheld;
 
     CheckpointAppender(RaftServer.Division division, LeaderState leader, FollowerInfo follower) {
         super(division, leader, follower);
         RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
         this.senders = shard.senders();
-        this.transfers = new CheckpointTransfers(follower);
+        this.transfers = new CheckpointTransfers(this, shard);
         this.witnesses = shard.witnesses();
         this.fromWitness = shard.state().isWitness();
         this.toWitness = RaftView.isWitness(follower.getPeer());
@@ -59,14 +60,15 @@ abstract class CheckpointAppender extends GrpcLogAppender implements Senders.Sen
             transfers.notNeeded();
             return null;
         }
-        withheld = !RatisCheckpoints.maySend(checkpoint) || !transfers.tryStart(checkpoint.getIndex());
-        return withheld ? null : checkpoint;
+        Optional<SnapshotInfo> due = toWitness ? transfers.startPosition(checkpoint) : transfers.advance(checkpoint);
+        withheld = due.isEmpty();
+        return due.orElse(null);
     }
 
     private SnapshotInfo checkpointToSend() {
         SnapshotInfo needed = neededCheckpoint();
         if (needed == null || !fromWitness && !toWitness) {
-            withheld = false;
+            withheld &= needed != null;
             return needed;
         }
         FollowerInfo follower = getFollower();
@@ -82,14 +84,18 @@ abstract class CheckpointAppender extends GrpcLogAppender implements Senders.Sen
 
     @Override
     public Iterable<InstallSnapshotRequestProto> newInstallSnapshotRequests(String requestId, SnapshotInfo snapshot) {
-        return toWitness
-                ? List.of(newInstallSnapshotNotificationRequest(snapshot.getTermIndex()).toBuilder()
-                        .setSnapshotChunk(Witnesses.sent(requestId, snapshot.getTermIndex()))
-                        .build())
-                : transfers.watch(() -> new ChunkBuffers(
-                        super.newInstallSnapshotRequests(requestId, snapshot).iterator(),
-                        GrpcConfigKeys.Server.installSnapshotRequestElementLimit(
-                                getServer().getRaftServer().getProperties())));
+        Optional<CheckpointPush> push = transfers.push();
+        if (push.isPresent()) {
+            int maxUnanswered = GrpcConfigKeys.Server.installSnapshotRequestElementLimit(
+                    getServer().getRaftServer().getProperties());
+            return () -> push.get()
+                    .paced(super.newInstallSnapshotRequests(requestId, snapshot).iterator(), maxUnanswered);
+        }
+        TermIndex entry = snapshot.getTermIndex();
+        return List.of(newInstallSnapshotNotificationRequest(entry).toBuilder()
+                .setSnapshotChunk(
+                        toWitness ? Witnesses.sent(requestId, entry) : FetchedSnapshot.chunk(requestId, entry))
+                .build());
     }
 
     /** Null for none, as in Ratis. See {@link UnreadableLog}. */

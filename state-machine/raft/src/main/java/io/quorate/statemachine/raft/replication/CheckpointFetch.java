@@ -7,17 +7,16 @@ import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.topology.Peer;
 import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.io.DurableFiles;
-import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.VersionRange;
 import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.transfer.CheckpointDownload;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,13 +32,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointFetch {
     private static final Logger log = LoggerFactory.getLogger(CheckpointFetch.class);
-    private static final Duration CHUNK_TIMEOUT = Duration.ofSeconds(5);
+    private static final long POLL_MILLIS = 100;
     private static final Backoff PAUSES = Backoff.inNanos(Duration.ofMillis(200), Duration.ofSeconds(10));
 
     private final ReplicaDriver driver;
     private final AppliedState state;
     private final RaftView view;
     private final HostContext host;
+    private final CheckpointService service;
     private final UUID group;
     private Optional<StateCheckpoint> received = Optional.empty();
     private boolean adopted;
@@ -47,11 +47,12 @@ public final class CheckpointFetch {
     private long nextAttemptNanos = System.nanoTime();
     private String lastFailure = "";
 
-    public CheckpointFetch(ReplicaDriver driver, RaftView view, HostContext host) {
+    public CheckpointFetch(ReplicaDriver driver, RaftView view, HostContext host, CheckpointService service) {
         this.driver = driver;
         this.state = driver.state();
         this.view = view;
         this.host = host;
+        this.service = service;
         this.group = state.descriptor().groupId();
     }
 
@@ -110,27 +111,30 @@ public final class CheckpointFetch {
     }
 
     private StateCheckpoint fetchFrom(Peer source, long minIndex, BooleanSupplier abandon) throws IOException {
-        Path directory = host.incomingCheckpoints().resolve(group.toString());
-        VersionRange supported = state.support().applyVersions();
-        String address = host.addresses().locate(source).address();
-        DurableFiles.deleteTree(directory);
-        StateCheckpoint checkpoint = new CheckpointDownload(
-                        group,
-                        step -> abandon.getAsBoolean()
-                                ? CompletableFuture.<Bytes>failedFuture(new IOException("the transfer was abandoned"))
-                                : host.transport()
-                                        .call(address, CheckpointService.request(supported, step), CHUNK_TIMEOUT),
-                        directory,
-                        host.room())
-                .run(minIndex)
-                .checkpoint();
+        CheckpointDownload<StateCheckpoint> download = service.fetch(
+                driver,
+                new CheckpointService.Sender(source.id(), source.address()),
+                minIndex,
+                state.support().applyVersions(),
+                host.room());
         try {
-            driver.verify(checkpoint);
-            return checkpoint;
-        } catch (IOException | RuntimeException e) {
-            DurableFiles.deleteTree(directory);
-            throw e;
+            while (!abandon.getAsBoolean()) {
+                try {
+                    StateCheckpoint checkpoint = download.result().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+                    download.installed();
+                    return checkpoint;
+                } catch (TimeoutException e) {
+                    log.trace("group {} is still fetching a checkpoint", group);
+                }
+            }
+        } catch (ExecutionException e) {
+            throw new IOException(e.getCause().getMessage(), e.getCause());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+        download.cancel();
+        download.result().thenAccept(unused -> service.giveBack(group, unused));
+        throw new IOException("the transfer was abandoned");
     }
 
     private void adopt(StateCheckpoint checkpoint) throws IOException {

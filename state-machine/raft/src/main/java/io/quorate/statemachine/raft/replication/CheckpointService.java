@@ -1,17 +1,30 @@
 package io.quorate.statemachine.raft.replication;
 
+import io.quorate.statemachine.raft.replication.Invitation.Reply;
+import io.quorate.statemachine.raft.storage.RatisCheckpoints;
 import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.apply.ReplicaDriver;
+import io.quorate.statemachine.shard.lifecycle.HostContext;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.TransferBudget.Permit;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionRange;
+import io.quorate.wal.transfer.CheckpointDownload;
+import io.quorate.wal.transfer.CheckpointReceiver;
+import io.quorate.wal.transfer.CheckpointReceiver.Order;
 import io.quorate.wal.transfer.CheckpointRequest;
 import io.quorate.wal.transfer.CheckpointSender;
 import io.quorate.wal.transfer.CheckpointSender.Described;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -21,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves the checkpoints of a node's Raft groups to a {@link CheckpointFetch}. A request names the apply versions that its sender has, so
- * that no checkpoint is copied in vain. Thread-safe.
+ * Sends and fetches the checkpoints of a node's Raft groups. A request is an {@link Invitation}, or a step of a download. The latter names
+ * the apply versions that its sender accepts, so that no checkpoint is copied in vain. Thread-safe.
  *
  * <pre>
  * oldest:4 newest:4 {@link CheckpointRequest}
@@ -30,37 +43,71 @@ import org.slf4j.LoggerFactory;
  */
 public final class CheckpointService implements PeerTransport.Receiver {
     private static final Logger log = LoggerFactory.getLogger(CheckpointService.class);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(15);
 
-    private final Function<UUID, Optional<AppliedState>> states;
-    private final Executor disk;
-    private final CheckpointSender sender;
-    private volatile boolean used;
+    /** An open Raft group. */
+    public interface Group {
+        AppliedState state();
 
-    /** @param links a directory of its own, on the file system of the checkpoints */
-    public CheckpointService(Path links, Function<UUID, Optional<AppliedState>> states, Executor disk)
-            throws IOException {
-        this.states = states;
-        this.disk = disk;
-        this.sender = new CheckpointSender(
-                links,
-                group -> new Described(
-                        stateOf(group)
-                                .checkpoints()
-                                .newest()
-                                .orElseThrow(() -> new IOException("it has no checkpoint")),
-                        Bytes.EMPTY));
+        InvitedFetch invited();
     }
 
-    static Bytes request(VersionRange supported, Bytes step) {
-        return new Encoder()
-                .i32(supported.oldest())
-                .i32(supported.newest())
-                .raw(step)
-                .toBytes();
+    /** The member from which a checkpoint is fetched, with its recorded address. */
+    record Sender(PeerId id, String address) {}
+
+    private final HostContext host;
+    private final Function<UUID, Optional<? extends Group>> groups;
+    private final Executor threads;
+    private final CheckpointSender sender;
+    private final CheckpointReceiver receiver;
+    private final ChunkBuffers.Pool buffers = new ChunkBuffers.Pool();
+    private volatile boolean used;
+
+    /** @param threads runs the downloads, and must not queue */
+    public CheckpointService(HostContext host, Function<UUID, Optional<? extends Group>> groups, Executor threads)
+            throws IOException {
+        this.host = host;
+        this.groups = groups;
+        this.threads = threads;
+        this.sender = new CheckpointSender(host.outgoingCheckpoints(), new Checkpoints(), host.transfers());
+        this.receiver = new CheckpointReceiver(host.incomingCheckpoints(), host.self(), host.transfers(), threads);
+    }
+
+    private final class Checkpoints implements CheckpointSender.Source {
+        @Override
+        public Described newest(UUID group) throws IOException {
+            Optional<StateCheckpoint> newest = stateOf(group).checkpoints().newest();
+            return new Described(newest.orElseThrow(() -> new IOException("it has no checkpoint")), Bytes.EMPTY);
+        }
+
+        @Override
+        public Map<String, Integer> checksumsOf(Path checkpoint) throws IOException {
+            return host.checksumsOf(checkpoint);
+        }
+
+        @Override
+        public boolean omits(String file) {
+            return RatisCheckpoints.isSidecar(file);
+        }
+
+        @Override
+        public boolean isUrgent(UUID group) {
+            return groups.apply(group).filter(open -> isMetadata(open.state())).isPresent();
+        }
+
+        @Override
+        public void sending(UUID group, long index, long sizeBytes) {
+            groups.apply(group).ifPresent(open -> open.state().checkpoints().sending(index, sizeBytes));
+        }
+    }
+
+    private static boolean isMetadata(AppliedState state) {
+        return state.descriptor().shard().equals(ShardId.METADATA);
     }
 
     private AppliedState stateOf(UUID group) throws IOException {
-        return states.apply(group)
+        return groups.apply(group)
+                .map(Group::state)
                 .filter(state -> !state.isWitness())
                 .orElseThrow(() -> new IOException("it has no data of group " + group));
     }
@@ -72,16 +119,26 @@ public final class CheckpointService implements PeerTransport.Receiver {
 
     @Override
     public CompletableFuture<Bytes> answer(Bytes request) {
+        if (Invitation.isIn(request)) {
+            return answer(Invitation.decode(request)).thenApply(Reply::encode);
+        }
         used = true;
-        return CompletableFuture.supplyAsync(
-                () -> Decoder.decode(
-                        "a request for a checkpoint",
-                        request,
-                        in -> answer(new VersionRange(in.i32(), in.i32()), CheckpointRequest.decode(in.rest()))),
-                disk);
+        return Decoder.decode(
+                "a request for a checkpoint",
+                request,
+                in -> answer(new VersionRange(in.i32(), in.i32()), CheckpointRequest.decode(in.rest())));
     }
 
-    private Bytes answer(VersionRange supported, CheckpointRequest request) {
+    /** Never fails, because the leader would conclude that this node cannot fetch. */
+    private CompletableFuture<Reply> answer(Invitation invitation) {
+        return CompletableFuture.supplyAsync(
+                        () -> groups.apply(invitation.group()), host.executors().workers())
+                .thenCompose(group -> group.map(open -> open.invited().answer(invitation))
+                        .orElseGet(() -> CompletableFuture.completedFuture(Reply.failed("its replica is not open"))))
+                .exceptionally(failure -> Reply.failed(String.valueOf(failure.getMessage())));
+    }
+
+    private CompletableFuture<Bytes> answer(VersionRange supported, CheckpointRequest request) {
         try {
             if (request.step() == CheckpointRequest.Step.BEGIN) {
                 int version = stateOf(request.group()).checkpointVersion();
@@ -89,16 +146,63 @@ public final class CheckpointService implements PeerTransport.Receiver {
                     throw new IOException("its checkpoint is of apply version " + version);
                 }
             }
-            return sender.answer(request);
+            return sender.answer(request, host.executors().readers());
         } catch (IOException e) {
-            throw new UncheckedIOException(e.getMessage(), e);
+            return CompletableFuture.failedFuture(e);
         }
+    }
+
+    CompletableFuture<Reply> invite(String address, Invitation invitation) {
+        return host.transport().call(address, invitation.encode(), CALL_TIMEOUT).thenApply(Reply::decode);
+    }
+
+    /** Fetches a checkpoint, and checks that it may replace the replica's state. */
+    CheckpointDownload<StateCheckpoint> fetch(
+            ReplicaDriver driver, Sender from, long minIndex, VersionRange accepted, CopyRoom room) {
+        Function<Bytes, CompletableFuture<Bytes>> peer = step -> {
+            Encoder request = new Encoder().i32(accepted.oldest()).i32(accepted.newest());
+            String address = host.addresses().addressOf(from.id(), from.address());
+            return host.transport().call(address, request.raw(step).toBytes(), CALL_TIMEOUT);
+        };
+        AppliedState state = driver.state();
+        Order order = new Order(state.descriptor().groupId(), minIndex, isMetadata(state), peer, room);
+        return receiver.start(order, (received, filesChecked) -> {
+            driver.verify(received.checkpoint(), filesChecked);
+            return received.checkpoint();
+        });
+    }
+
+    void giveBack(UUID group, StateCheckpoint unused) {
+        receiver.giveBack(group, unused.directory());
+    }
+
+    /** Deletes what a deleted group has received. */
+    public void discard(UUID group) {
+        receiver.discard(group);
+    }
+
+    /** Returns a permit for a checkpoint that Ratis pushes, if one is free. */
+    Optional<Permit> tryToPush(AppliedState state) {
+        return host.transfers().sending().tryAcquire(isMetadata(state));
+    }
+
+    ChunkBuffers.Pool buffers() {
+        return buffers;
+    }
+
+    boolean isDamaged(UUID group) {
+        return host.hasDamagedCheckpoints(group);
     }
 
     /** Ends abandoned transfers in the background. */
     public void expire() {
+        try {
+            receiver.expire(System.nanoTime());
+        } catch (IOException e) {
+            log.warn("cannot delete the parts of an abandoned checkpoint transfer", e);
+        }
         if (used) {
-            disk.execute(() -> {
+            threads.execute(() -> {
                 try {
                     sender.expire(System.nanoTime());
                 } catch (IOException e) {

@@ -159,6 +159,7 @@ public final class PromptAppenders implements RpcType {
             try {
                 super.run();
             } finally {
+                finishTransfer();
                 stream.endCall();
             }
         }

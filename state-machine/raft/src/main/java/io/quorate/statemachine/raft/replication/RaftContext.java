@@ -13,8 +13,15 @@ import org.apache.ratis.protocol.RaftGroupId;
  *
  * @param view what Ratis knows of the group
  * @param senders the senders to the followers, while it leads
+ * @param checkpoints the node's transfers
  */
-public record RaftContext(RaftView view, AppliedState state, ReplicaHealth health, Senders senders, RatisNode node) {
+public record RaftContext(
+        RaftView view,
+        AppliedState state,
+        ReplicaHealth health,
+        Senders senders,
+        RatisNode node,
+        CheckpointService checkpoints) {
     /** A state machine through which a sender finds its group. */
     public interface Source {
         RaftContext context();

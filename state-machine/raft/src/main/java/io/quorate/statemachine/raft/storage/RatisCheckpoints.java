@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.storage;
 
+import io.quorate.statemachine.raft.sync.FetchedSnapshot;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.wal.engine.StateCheckpoint;
 import java.io.File;
@@ -78,7 +79,16 @@ public final class RatisCheckpoints implements StateMachineStorage {
     /** As {@link #reload}, after Ratis has installed a snapshot. */
     public void reloadReceived() throws IOException {
         reload();
-        checkpoints.newest().map(StateCheckpoint::directory).ifPresent(checkpoints.checks()::verifyReceived);
+        checkpoints
+                .newest()
+                .map(StateCheckpoint::directory)
+                .filter(received -> !FetchedSnapshot.wasFetched(received))
+                .ifPresent(checkpoints.checks()::verifyReceived);
+    }
+
+    /** Returns true for a file in a checkpoint's directory that is not part of the checkpoint. */
+    public static boolean isSidecar(String file) {
+        return file.endsWith(SIDECAR);
     }
 
     /** Returns true if Ratis has installed a checkpoint, and false if this replica has made it. */

@@ -406,6 +406,20 @@ public final class GroupSync {
         }
     }
 
+    /** Deletes the chunks of a snapshot whose leader has gone silent. Waits for the chunk that Ratis may be handling. */
+    public void discardAbandonedSnapshot() {
+        Passage passage = appends.enter();
+        try {
+            if (install.isPresent()) {
+                install.get().discardAbandoned(System.nanoTime());
+            }
+        } catch (IOException e) {
+            log.warn("[{}] cannot delete an abandoned snapshot; the next one or a restart will", groupId, e);
+        } finally {
+            passage.close();
+        }
+    }
+
     /** Before an answer to a chunk of a snapshot leaves. */
     void beforeInstallReply() {
         if (install.isEmpty()) {

@@ -4,21 +4,23 @@ import io.quorate.wal.engine.CopyRoom;
 import io.quorate.wal.io.DurabilityException;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,20 +43,29 @@ import org.slf4j.LoggerFactory;
  * (ext4, xfs, btrfs): the rename precedes the removal of segments in their journal. The rest may not: bytes that were never
  * synced are lost there too.
  *
+ * <p>One snapshot is received at a time. Ratis would keep the chunks of each attempt, so they are deleted when the next begins, or when the
+ * leader has gone silent. A {@link FetchedSnapshot} takes the same steps with a single chunk.
+ *
  * <p>Thread-safe.
  */
 public final class SnapshotInstallSync {
     private static final Logger log = LoggerFactory.getLogger(SnapshotInstallSync.class);
     private static final String OLD_SUFFIX = ".tmp";
 
+    /** A leader gives up a chunk after 24 seconds. */
+    private static final long ABANDONED_NANOS = TimeUnit.SECONDS.toNanos(30);
+
     private final Path temporary;
     private final Path snapshots;
     private final DirectorySync directorySync;
 
-    /** Bytes of each received file that are known to be on disk; guarded by this. */
-    private final Map<Path, Long> syncedBytes = new HashMap<>();
+    /** The files that were written since the last reply; guarded by this. */
+    private final Set<Path> unsynced = new HashSet<>();
 
-    /** Their sum. */
+    /** The request id of the snapshot that is being received. Written under this, as are the next two. */
+    private volatile Optional<String> receiving = Optional.empty();
+
+    private volatile long lastChunkNanos;
     private volatile long receivedBytes;
 
     /** Identity of the snapshot directory whose name was synced last; guarded by this. */
@@ -63,6 +74,7 @@ public final class SnapshotInstallSync {
     private long expectedBytes;
 
     private volatile Optional<Refusal> refusal = Optional.empty();
+    private volatile Function<TermIndex, Optional<Path>> fetched = entry -> Optional.empty();
 
     /** A snapshot that did not fit. */
     private record Refusal(long index, String why) {}
@@ -75,6 +87,11 @@ public final class SnapshotInstallSync {
         this.temporary = temporary.toAbsolutePath();
         this.snapshots = snapshots.toAbsolutePath();
         this.directorySync = directorySync;
+    }
+
+    /** Sets what gives up the directory of the fetched checkpoint that ends at an entry. */
+    public void takeFetchedFrom(Function<TermIndex, Optional<Path>> source) {
+        fetched = source;
     }
 
     /**
@@ -112,29 +129,68 @@ public final class SnapshotInstallSync {
         if (Files.isDirectory(temporary)) {
             DurableFiles.syncTree(temporary);
         }
-        syncedBytes.clear();
+        unsynced.clear();
         receivedBytes = 0;
     }
 
     /**
-     * Checks that the rest of a transfer fits, before Ratis writes a chunk of it. If it does not, all received files are deleted, including
-     * those of earlier attempts, which Ratis keeps.
+     * Prepares for a chunk that Ratis is about to write. If the rest of the transfer does not fit, all received files are deleted.
+     *
+     * @throws IOException also if the earlier chunks of its snapshot were deleted
      */
     synchronized void beforeChunk(SnapshotChunkProto chunk, CopyRoom room) throws IOException {
         if (chunk.getRequestIndex() == 0) {
+            discard();
+            receiving = Optional.of(chunk.getRequestId());
             expectedBytes = chunk.getTotalSize();
+        } else if (!receiving.equals(Optional.of(chunk.getRequestId()))) {
+            throw new IOException("the earlier chunks of snapshot " + chunk.getRequestId() + " were discarded");
+        }
+        lastChunkNanos = System.nanoTime();
+        Path snapshot = directoryOf(chunk.getRequestId());
+        if (FetchedSnapshot.isAskedForBy(chunk)) {
+            TermIndex entry = TermIndex.valueOf(chunk.getTermIndex());
+            Optional<Path> checkpoint = fetched.apply(entry);
+            if (checkpoint.isPresent()) {
+                FetchedSnapshot.stage(checkpoint.get(), entry, snapshot);
+            }
+            return;
         }
         try {
             room.require(expectedBytes);
             refusal = Optional.empty();
         } catch (IOException e) {
             refusal = Optional.of(new Refusal(chunk.getTermIndex().getIndex(), e.getMessage()));
-            discard(temporary);
+            discard();
             throw e;
         }
-        expectedBytes -= chunk.getFileChunksList().stream()
-                .mapToLong(part -> part.getData().size())
-                .sum();
+        for (FileChunkProto part : chunk.getFileChunksList()) {
+            String name = part.getFilename();
+            unsynced.add(snapshot.resolve(name.substring(name.indexOf('/') + 1))); // The first step is "sm".
+            expectedBytes -= part.getData().size();
+            receivedBytes += part.getData().size();
+        }
+        if (chunk.getDone()) {
+            receivedBytes = 0; // Ratis does not publish a snapshot whose entries the replica has committed.
+        }
+    }
+
+    /** Returns true if the leader has stopped sending a snapshot. Does not block. */
+    public boolean isAbandoned(long nowNanos) {
+        return receiving.isPresent() && nowNanos - lastChunkNanos > ABANDONED_NANOS;
+    }
+
+    /** Deletes what is left of an abandoned snapshot. Ratis must not be handling a chunk. */
+    synchronized void discardAbandoned(long nowNanos) throws IOException {
+        if (isAbandoned(nowNanos)) {
+            Path abandoned = directoryOf(receiving.orElseThrow());
+            forget();
+            DurableFiles.deleteTree(abandoned); // Only this, since the group may have been opened again meanwhile.
+        }
+    }
+
+    private Path directoryOf(String requestId) {
+        return temporary.resolve("snapshot-" + requestId);
     }
 
     /** Returns why the last snapshot was refused, unless the replica has got as far without it. */
@@ -165,15 +221,20 @@ public final class SnapshotInstallSync {
             try {
                 check.accept(newest.get());
             } catch (IOException | RuntimeException e) {
-                discard(newest.get().getParent());
+                discard();
                 throw e;
             }
         }
     }
 
-    private synchronized void discard(Path received) throws IOException {
-        DurableFiles.deleteTree(received);
-        syncedBytes.clear();
+    private synchronized void discard() throws IOException {
+        forget();
+        DurableFiles.deleteTree(temporary);
+    }
+
+    private void forget() {
+        receiving = Optional.empty();
+        unsynced.clear();
         receivedBytes = 0;
     }
 
@@ -206,31 +267,12 @@ public final class SnapshotInstallSync {
     }
 
     private synchronized void syncReceived() throws IOException {
-        if (!Files.isDirectory(temporary)) {
-            syncedBytes.clear();
-            receivedBytes = 0;
-            return;
+        for (Path file : unsynced) {
+            if (Files.isRegularFile(file)) {
+                syncIfStillThere(file);
+            }
         }
-        Files.walkFileTree(temporary, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-                Long before = syncedBytes.get(file);
-                if (attributes.isRegularFile() && (before == null || before != attributes.size())) {
-                    syncIfStillThere(file);
-                    syncedBytes.put(file, attributes.size());
-                }
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failure) throws IOException {
-                if (failure instanceof NoSuchFileException) {
-                    return FileVisitResult.CONTINUE;
-                }
-                throw failure;
-            }
-        });
-        receivedBytes = syncedBytes.values().stream().mapToLong(size -> size).sum();
+        unsynced.clear();
     }
 
     /** A file that has gone meanwhile was published or discarded under the division's lock, by another leader's installation. */

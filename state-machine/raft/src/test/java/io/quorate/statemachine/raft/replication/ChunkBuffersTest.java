@@ -19,7 +19,7 @@ class ChunkBuffersTest {
                 .toList();
         List<InstallSnapshotRequestProto> sent = new ArrayList<>();
 
-        new ChunkBuffers(read.iterator(), UNANSWERED).forEachRemaining(next -> {
+        new ChunkBuffers(read.iterator(), UNANSWERED, new ChunkBuffers.Pool()).forEachRemaining(next -> {
             int oldest = Math.max(0, sent.size() - UNANSWERED);
             sent.add(next);
             assertThat(sent.subList(oldest, sent.size())).isEqualTo(read.subList(oldest, sent.size()));
@@ -27,6 +27,20 @@ class ChunkBuffersTest {
 
         assertThat(sent).hasSameSizeAs(read);
         assertThat(sent.get(0)).as("a request whose buffer was reused").isEqualTo(request("dd"));
+    }
+
+    @Test
+    void theNextTransferTakesOverTheBuffersOfAFinishedOneButNotOfARunningOne() {
+        ChunkBuffers.Pool pool = new ChunkBuffers.Pool();
+        ChunkBuffers first = new ChunkBuffers(List.of(request("aa")).iterator(), UNANSWERED, pool);
+        InstallSnapshotRequestProto kept = first.next();
+
+        new ChunkBuffers(List.of(request("bb")).iterator(), UNANSWERED, pool).next();
+        assertThat(kept).isEqualTo(request("aa"));
+
+        first.release();
+        new ChunkBuffers(List.of(request("cc")).iterator(), UNANSWERED, pool).next();
+        assertThat(kept).isEqualTo(request("cc"));
     }
 
     private static InstallSnapshotRequestProto request(String data) {

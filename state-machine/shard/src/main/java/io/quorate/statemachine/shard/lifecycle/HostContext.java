@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.rocksdb.ManifestChecksums;
 import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
@@ -18,10 +19,14 @@ import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.Lsn;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -98,6 +103,23 @@ public final class HostContext implements EngineContext {
     @Override
     public CopyRoom room() {
         return host.disk();
+    }
+
+    @Override
+    public TransferBudget transfers() {
+        return host.transfers();
+    }
+
+    @Override
+    public Map<String, Integer> checksumsOf(Path checkpoint) throws IOException {
+        return FileCheckpoint.isIn(checkpoint)
+                ? FileCheckpoint.checksumsOf(checkpoint)
+                : ManifestChecksums.of(checkpoint);
+    }
+
+    /** Returns whether damage was found in a group's store or checkpoints. */
+    public boolean hasDamagedCheckpoints(UUID group) {
+        return lives.table().stateOf(group).hasDamagedCheckpoints();
     }
 
     @Override

@@ -1,13 +1,20 @@
 package io.quorate.statemachine.shard.lifecycle;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.rocksdb.IdleStores;
+import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.NodeExecutors;
+import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.statemachine.shard.peer.GrpcPeerCalls;
 import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
+import io.quorate.wal.engine.TransferBudget;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The settings, disk, threads and connections that the parts of a host share. None of them opens, closes or removes a replica. */
 record HostResources(
@@ -18,10 +25,25 @@ record HostResources(
         NodeExecutors executors,
         AddressBook addresses,
         GrpcPeerCalls peers,
-        EngineTransport transport) {
+        EngineTransport transport,
+        TransferBudget transfers) {
 
     PeerId self() {
         return settings.self();
+    }
+
+    NodeContext nodeContext(Function<HostedShard, ServingGate> gates, Consumer<UUID> reopen) {
+        return new NodeContext(
+                self(),
+                peers,
+                addresses,
+                executors,
+                disk,
+                settings.chunks(),
+                settings.wallClock(),
+                settings.limits(),
+                gates,
+                reopen);
     }
 
     PeerTransport transportOf(String protocol) {

@@ -63,6 +63,11 @@ final class ReplicaStores implements StateStoreFactory, CheckpointStorage.Checks
     }
 
     @Override
+    public StateStore resume(Path live, Optional<Path> checkpoint, Consumer<StateStoreException> onDamage) {
+        return live.equals(running) ? open(live, checkpoint) : plain.resume(live, checkpoint, onDamage);
+    }
+
+    @Override
     public void verify(Path checkpoint, LongConsumer bytesRead) {
         plain.verify(checkpoint, bytesRead);
     }

@@ -33,6 +33,7 @@ import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.Ticker;
+import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -82,6 +83,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     public ShardHost(HostSettings settings, PortEngine.Provider raft, Periods periods) throws IOException {
+        this(settings, raft, periods, new TransferBudget());
+    }
+
+    public ShardHost(HostSettings settings, PortEngine.Provider raft, Periods periods, TransferBudget transfers)
+            throws IOException {
         this.settings = settings;
         this.periods = periods;
         Path root = HostDirectory.locate(settings.dataDirectory());
@@ -103,7 +109,8 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 executors,
                 addresses,
                 connections.peers(),
-                connections.transport());
+                connections.transport(),
+                transfers);
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
@@ -177,6 +184,10 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return lives.served();
     }
 
+    public TransferBudget transfers() {
+        return resources.transfers();
+    }
+
     public IdleStores idleStores() {
         return idleStores;
     }
@@ -235,17 +246,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     private NodeContext nodeContext() {
-        return new NodeContext(
-                settings.self(),
-                connections.peers(),
-                addresses,
-                executors,
-                disk,
-                settings.chunks(),
-                settings.wallClock(),
-                settings.limits(),
-                authority::gateOf,
-                lives::wantReopened);
+        return resources.nodeContext(authority::gateOf, lives::wantReopened);
     }
 
     /** Returns the names of this node's engines. */

@@ -247,8 +247,15 @@ public final class CheckpointedStore implements ReplicaStore {
 
     @Override
     public Optional<Bytes> verify(Path received) throws IOException {
+        return verify(received, false);
+    }
+
+    @Override
+    public Optional<Bytes> verify(Path received, boolean filesChecked) throws IOException {
         Path scratch = received.resolveSibling(received.getFileName() + ".trial");
-        try (StateStore trial = stores.open(scratch, Optional.of(received))) {
+        try (StateStore trial = filesChecked
+                ? stores.resume(scratch, Optional.of(received), damage -> {})
+                : stores.open(scratch, Optional.of(received))) {
             return new Keys(trial::view).position();
         } catch (StateStoreException e) {
             throw new IOException(e.getMessage(), e);

@@ -174,11 +174,13 @@ public final class AppliedState {
     }
 
     /** Opens a checkpoint in a scratch directory next to it, which is how a store finds damage. Any thread may call this. */
-    void verify(Path checkpoint) throws IOException {
+    void verify(Path checkpoint, boolean filesChecked) throws IOException {
         Path scratch = checkpoint.resolveSibling(checkpoint.getFileName() + ".trial");
         try (StateStore trial = stores instanceof OwnStores own
                 ? own.openRows(scratch, checkpoint)
-                : stores.open(scratch, Optional.of(checkpoint))) {
+                : filesChecked
+                        ? stores.resume(scratch, Optional.of(checkpoint), damage -> {})
+                        : stores.open(scratch, Optional.of(checkpoint))) {
             if (!chainListener.mayInstall(StoredChain.read(beginning.group(), trial))) {
                 throw new IOException("the checkpoint does not continue the log that this replica has applied");
             }

@@ -229,7 +229,12 @@ public final class ReplicaDriver implements GroupListener {
 
     @Override
     public void verify(StateCheckpoint received) throws IOException {
-        state.verify(received.directory());
+        verify(received, false);
+    }
+
+    @Override
+    public void verify(StateCheckpoint received, boolean filesChecked) throws IOException {
+        state.verify(received.directory(), filesChecked);
         refuseIfUnreadable(received.directory());
     }
 
