@@ -121,3 +121,8 @@ http: 127.0.0.1:7101
 # checkpoint:
 #   interval: 1m
 #   logSize: 256MiB
+
+# Checkpoints that go to or come from other members, for all shards together. Each limit applies to each direction.
+# transfers:
+#   count: 4               # at once; further ones wait
+#   rate: 64MiB            # each second

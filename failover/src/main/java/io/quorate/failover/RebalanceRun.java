@@ -11,6 +11,7 @@ import io.quorate.failover.procedure.Procedure;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import java.time.Duration;
@@ -136,7 +137,9 @@ public final class RebalanceRun implements Procedure<RebalanceReport> {
 
     private void followCopy(ReplicaStatus newcomer) {
         long position = newcomer.appliedIndex() + newcomer.receivedBytes();
-        if (position != reached) {
+        Optional<TransferStatus> transfer = newcomer.transfer();
+        if (position != reached
+                || transfer.filter(now -> now.advancesSince(transfer)).isPresent()) {
             reached = position;
             progressed();
         }

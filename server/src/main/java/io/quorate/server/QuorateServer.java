@@ -18,6 +18,7 @@ import io.quorate.server.metrics.HeapMetrics;
 import io.quorate.server.metrics.MembershipMetrics;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.server.metrics.PlannerMetrics;
+import io.quorate.server.metrics.TransferMetrics;
 import io.quorate.server.metrics.UsageMetrics;
 import io.quorate.server.net.ListenAddress;
 import io.quorate.server.net.PortBinding;
@@ -161,6 +162,9 @@ public final class QuorateServer implements AutoCloseable {
     private void registerMetrics(ServerBuilder settings) {
         DiskMetrics.register(metrics, settings.node.dataDirectory(), settings.node.diskReserveBytes());
         HeapMetrics.register(metrics);
+        new TransferMetrics(metrics, () -> node.flatMap(QuorateNode::host)
+                        .map(host -> host.shards().transfers()))
+                .register();
         Path data = settings.node.dataDirectory();
         metrics.<Gauge<?>>register("quorate_replicas_differing", () -> ReplicaComparisons.differing(data));
         settings.node.tls().ifPresent(files -> CertificateMetrics.register(metrics, files));

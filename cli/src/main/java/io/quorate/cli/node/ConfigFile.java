@@ -18,6 +18,7 @@ import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.raft.TransferLimits;
 import io.quorate.statemachine.ship.ShipSeal;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.AllowedPlaces;
@@ -131,6 +132,8 @@ public final class ConfigFile {
                 .orElse(preset.limits());
         Checkpoints checkpoints =
                 root.section("checkpoint").map(this::checkpoints).orElse(Checkpoints.DEFAULT);
+        TransferLimits transfers =
+                root.section("transfers").map(TransfersSection::read).orElse(TransferLimits.DEFAULT);
         root.refuseTheRest();
         if (!root.isSound()) {
             return Optional.empty();
@@ -150,6 +153,7 @@ public final class ConfigFile {
                 accessFile,
                 limits,
                 checkpoints,
+                transfers,
                 store,
                 reserve,
                 shippingKey,

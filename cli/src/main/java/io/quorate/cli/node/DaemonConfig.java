@@ -7,6 +7,7 @@ import io.quorate.server.net.ListenAddress;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.raft.TransferLimits;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;
 import java.net.InetAddress;
@@ -33,6 +34,7 @@ import java.util.Optional;
  * @param accessFile the roles of certificates and tokens; without it, every caller may do everything
  * @param limits of a shard
  * @param checkpoints of a shard
+ * @param transfers the limits of the node's checkpoint transfers
  * @param store the settings of RocksDB
  * @param diskReserveBytes appends are refused, and the node is not ready, while its disk has less free; 1 MiB to 1 PiB
  * @param shippingKey of standbys that are reached over HTTP, on both sides
@@ -66,6 +68,7 @@ public record DaemonConfig(
         Optional<Path> accessFile,
         Limits limits,
         Checkpoints checkpoints,
+        TransferLimits transfers,
         StoreSettings store,
         long diskReserveBytes,
         Optional<Path> shippingKey,

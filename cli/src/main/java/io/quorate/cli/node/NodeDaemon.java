@@ -130,7 +130,8 @@ public final class NodeDaemon implements AutoCloseable {
                 .raft(config.preset()
                         .raft(config.limits())
                         .withSendDelay(config.sendDelay())
-                        .withFrames(config.frames()))
+                        .withFrames(config.frames())
+                        .withTransfers(config.transfers()))
                 .checkpointEvery(
                         config.checkpoints().interval(), config.checkpoints().logBytes())
                 .diskReserveBytes(config.diskReserveBytes())

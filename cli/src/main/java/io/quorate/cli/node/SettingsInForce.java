@@ -78,6 +78,8 @@ public final class SettingsInForce {
         put("limits.queueSize", SizeText.format(config.limits().queueBytes()));
         put("checkpoint.interval", DurationText.format(config.checkpoints().interval()));
         put("checkpoint.logSize", SizeText.format(config.checkpoints().logBytes()));
+        put("transfers.count", config.transfers().count());
+        put("transfers.rate", SizeText.format(config.transfers().bytesPerSecond()));
     }
 
     private void addSecurity(DaemonConfig config) {

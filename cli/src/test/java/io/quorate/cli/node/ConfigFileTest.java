@@ -9,6 +9,7 @@ import io.quorate.cli.tls.TestCertificates;
 import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.server.metrics.MetricsLevel;
+import io.quorate.statemachine.raft.TransferLimits;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;
 import java.nio.file.Files;
@@ -91,6 +92,7 @@ class ConfigFileTest {
                 preset: many-shards
                 memory: 1GiB
                 diskReserve: 1GiB
+                transfers: {count: 2, rate: 8MiB}
                 drain: 250ms
                 sendDelay: 0ms
                 frames: false
@@ -118,6 +120,7 @@ class ConfigFileTest {
         assertThat(config.preset()).isEqualTo(Preset.MANY_SHARDS);
         assertThat(config.store().memoryBytes()).contains(1L << 30);
         assertThat(config.diskReserveBytes()).isEqualTo(1 << 30);
+        assertThat(config.transfers()).isEqualTo(new TransferLimits(2, 8 << 20));
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
         assertThat(config.sendDelay()).isZero();
         assertThat(config.frames()).isFalse();
@@ -182,7 +185,7 @@ class ConfigFileTest {
         String defaults = Files.readString(example)
                 .lines()
                 .map(line -> line.replaceFirst(
-                        "^# (preset|memory|diskReserve|drain|log|limits|checkpoint|  [a-zA-Z]+): ?", "$1: "))
+                        "^# (preset|memory|diskReserve|drain|log|limits|checkpoint|transfers|  [a-zA-Z]+): ?", "$1: "))
                 .filter(line ->
                         !line.matches("  (certificate|key|ca|mutual|allowAnybody|endpoint|region|peers|shards): .*"))
                 .reduce("", (a, b) -> a + "\n" + b);
@@ -235,6 +238,8 @@ class ConfigFileTest {
                 "shippingKey: /dev/zero | larger than the limit of 4MiB",
                 "memory: 1MiB        | is not within 32MiB and 1024GiB",
                 "diskReserve: 1KiB   | is not within 1MiB and 1048576GiB",
+                "transfers: {count: 0} | is not a number within 1 and 16",
+                "transfers: {rate: 1KiB} | is not within 1MiB and 1024GiB",
                 "drain: 10           | is not a duration such as 500ms",
                 "drain: 0s           | is not within 1ms and 1h",
                 "promoteStandbysAfter: 60 | is not a duration such as 500ms",

@@ -22,6 +22,7 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
@@ -165,8 +166,11 @@ final class TopologyAssembly {
         // A replica that is cut off does not know how much it lacks. Only gossip replicas have no common index.
         long committed =
                 replica.isMultiMaster() ? replica.committedIndex() : highest(shard, ReplicaStatus::committedIndex);
-        if (replica.receivedBytes() > 0) {
-            rebuilds.add(new RebuildView(shard.name(), node, RebuildKind.CHECKPOINT, replica.receivedBytes(), null));
+        if (replica.receivedBytes() > 0 || replica.transfer().isPresent()) {
+            long done = replica.transfer().map(TransferStatus::receivedBytes).orElse(replica.receivedBytes());
+            Optional<Long> total =
+                    replica.transfer().map(TransferStatus::totalBytes).filter(bytes -> bytes > 0);
+            rebuilds.add(new RebuildView(shard.name(), node, RebuildKind.CHECKPOINT, done, total.orElse(null)));
         } else if (ShardCondition.isBehind(replica)) {
             rebuilds.add(new RebuildView(shard.name(), node, RebuildKind.LOG, applied, committed));
         }

@@ -48,6 +48,18 @@ final class MetricHelp {
                     "quorate_heap_retained_ratio",
                     "Share of the heap for old objects that its last collection left in use."),
             Map.entry("quorate_disk_reserve_bytes", "With less free space, the node rejects appends."),
+            Map.entry(
+                    "quorate_transfers_sending",
+                    "Checkpoints that the node is sending, apart from that of the metadata."),
+            Map.entry(
+                    "quorate_transfers_receiving",
+                    "Checkpoints that the node is fetching, apart from that of the metadata."),
+            Map.entry("quorate_transfers_waiting", "Checkpoints that the node will fetch when others have ended."),
+            Map.entry(
+                    "quorate_transfers_remaining_bytes",
+                    "What is still to come of the checkpoints that the node is fetching."),
+            Map.entry("quorate_transfers_sent_bytes_total", "Bytes of checkpoints that the node has sent."),
+            Map.entry("quorate_transfers_received_bytes_total", "Bytes of checkpoints that the node has fetched."),
             Map.entry("quorate_disk_fsync_seconds", "Duration of the health monitor's latest successful fsync."),
             Map.entry(
                     "quorate_failover_active",

@@ -153,7 +153,7 @@ public final class StatusCommand implements Callable<Integer> {
         node.outOfService().ifPresent(why -> lines.add("  PROBLEM: " + why));
         for (ReplicaStatus replica : node.shards()) {
             lines.add(String.format(
-                    "  %-18s %-9s epoch %-5d lsn %-10d %s  %s%s%s",
+                    "  %-18s %-9s epoch %-5d lsn %-10d %s  %s%s%s%s",
                     replica.shard(),
                     role(replica),
                     replica.epoch(),
@@ -163,6 +163,9 @@ public final class StatusCommand implements Callable<Integer> {
                             : "index " + replica.appliedIndex() + " of " + replica.committedIndex(),
                     replica.descriptor().orElseThrow().consensus(),
                     standby(replica),
+                    replica.transfer()
+                            .map(transfer -> "  " + transfer.describe())
+                            .orElse(""),
                     ShardCondition.complaint(replica).map("  PROBLEM: "::concat).orElse("")));
         }
         Predicate<Observation> about =

@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
@@ -54,6 +55,7 @@ final class PeerAdmission {
         private long until = calls.deadline();
         private long leastBehind = Long.MAX_VALUE;
         private long mostReceived;
+        private Optional<TransferStatus> transfer = Optional.empty();
 
         /** Whether its state is of an older apply version than the leader's. It may have to get past that by a checkpoint. */
         private boolean lacksUpgrade;
@@ -97,17 +99,20 @@ final class PeerAdmission {
             // The leader was asked first, so the peer may have applied more by now.
             long committed = Math.max(leader.committedIndex(), applied);
             long behind = committed - applied;
-            if (behind < leastBehind || received > mostReceived) {
+            Optional<TransferStatus> earlier = transfer;
+            transfer = status.get().transfer();
+            if (behind < leastBehind
+                    || received > mostReceived
+                    || transfer.filter(now -> now.advancesSince(earlier)).isPresent()) {
                 until = calls.deadline();
             }
             leastBehind = Math.min(leastBehind, behind);
             mostReceived = Math.max(mostReceived, received);
-            progress.accept(node()
-                    + (received > 0
-                            ? " has received " + (received >> 20) + " MiB of a checkpoint"
-                            : applied < 0
-                                    ? " has applied nothing yet"
-                                    : " has applied " + applied + " of " + committed));
+            String state = received > 0
+                    ? "has received " + (received >> 20) + " MiB of a checkpoint"
+                    : applied < 0 ? "has applied nothing yet" : "has applied " + applied + " of " + committed;
+            progress.accept(
+                    node() + " " + transfer.map(TransferStatus::describe).orElse(state));
             lacksUpgrade = peer.role().holdsData() && applyVersion(status.get()) < applyVersion(leader);
             return OptionalLong.of(behind);
         }

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
@@ -232,14 +234,18 @@ final class RosterChanges {
     private void awaitJoined(Peer peer) {
         long[] deadline = {calls.deadline()};
         long[] seen = {0};
+        AtomicReference<Optional<TransferStatus>> earlier = new AtomicReference<>(Optional.empty());
         Attempts.eventually(() -> deadline[0], peer.id().node() + " to catch up", () -> {
             Optional<ReplicaStatus> status = calls.replicaOn(shard.shard(), peer);
             if (status.filter(its -> its.peers().contains(peer)).isPresent()) {
                 return status;
             }
             long now = status.map(its -> its.appliedLsn() + its.receivedBytes()).orElse(0L);
-            if (now > seen[0]) {
-                seen[0] = now;
+            Optional<TransferStatus> transfer = status.flatMap(ReplicaStatus::transfer);
+            Optional<TransferStatus> before = earlier.getAndSet(transfer);
+            if (now > seen[0]
+                    || transfer.filter(its -> its.advancesSince(before)).isPresent()) {
+                seen[0] = Math.max(seen[0], now);
                 deadline[0] = calls.deadline();
             }
             throw new AdminException(

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
  * @param catchingUp whether it leads, but has yet to apply entries of earlier leaders. What it reports of its state, such as
  *     {@code standby} and {@code appliedLsn}, may then be outdated
  * @param neededVersions absent for a witness and a gossip replica, in the brief form, and from a node of release 0.3 or earlier
+ * @param transfer the checkpoint that it fetches; absent if a Raft leader pushes one, and from a node of release 0.5 or earlier
  */
 public record ReplicaStatus(
         ShardId shard,
@@ -71,11 +72,85 @@ public record ReplicaStatus(
         @IfSet String address,
         @IfSet String problemKind,
         @IfSet boolean catchingUp,
-        Optional<NeededVersions> neededVersions) {
+        Optional<NeededVersions> neededVersions,
+        Optional<TransferStatus> transfer) {
     public ReplicaStatus {
         consensus = consensus.isEmpty() ? Consensus.RAFT.engine() : consensus;
         peers = List.copyOf(peers);
         slots = List.copyOf(slots);
+    }
+
+    /** Creates the report of a node that does not describe its transfers. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // Release 0.5 has this constructor.
+    public ReplicaStatus(
+            ShardId shard,
+            String application,
+            Generation generation,
+            String consensus,
+            Optional<ShardDescriptor> descriptor,
+            PeerId self,
+            Optional<PeerId> leader,
+            boolean leads,
+            long epoch,
+            long appliedLsn,
+            long appliedIndex,
+            long committedIndex,
+            long receivedBytes,
+            Optional<LogVersions> versions,
+            Optional<String> problem,
+            List<Peer> peers,
+            boolean comparesMembers,
+            Optional<String> stripes,
+            boolean guarded,
+            Optional<Boolean> fenced,
+            Optional<Boolean> standby,
+            Optional<Boolean> copying,
+            Optional<Integer> life,
+            Optional<Bytes> history,
+            Optional<Lsn> fork,
+            boolean superseded,
+            List<AdminReplies.SlotInfo> slots,
+            long stripeParts,
+            long missingStripeParts,
+            String address,
+            String problemKind,
+            boolean catchingUp,
+            Optional<NeededVersions> neededVersions) {
+        this(
+                shard,
+                application,
+                generation,
+                consensus,
+                descriptor,
+                self,
+                leader,
+                leads,
+                epoch,
+                appliedLsn,
+                appliedIndex,
+                committedIndex,
+                receivedBytes,
+                versions,
+                problem,
+                peers,
+                comparesMembers,
+                stripes,
+                guarded,
+                fenced,
+                standby,
+                copying,
+                life,
+                history,
+                fork,
+                superseded,
+                slots,
+                stripeParts,
+                missingStripeParts,
+                address,
+                problemKind,
+                catchingUp,
+                neededVersions,
+                Optional.empty());
     }
 
     /** Creates the report of a node that does not name the kind of its problem. */

@@ -1,0 +1,30 @@
+package io.quorate.statemachine.cluster.status;
+
+import java.util.Optional;
+
+/**
+ * How far a replica is with a checkpoint that it fetches. API: stable.
+ *
+ * @param phase {@code WAITING} for a permit or for the sender, {@code RECEIVING} or {@code INSTALLING}; later releases may add others
+ * @param receivedBytes what has arrived, including what an earlier attempt has left and the sender has confirmed
+ * @param totalBytes the size of the checkpoint; 0 until the sender has offered one
+ * @param retries the attempts in a row that have failed without getting further than earlier ones
+ */
+public record TransferStatus(String phase, long receivedBytes, long totalBytes, int retries) {
+    private static final int MAX_RETRIES = 3;
+
+    /** Returns whether the transfer is worth waiting for: it has brought bytes since an earlier report, or is in a phase that brings none. */
+    public boolean advancesSince(Optional<TransferStatus> earlier) {
+        return retries < MAX_RETRIES && !(phase.equals("RECEIVING") && earlier.equals(Optional.of(this)));
+    }
+
+    /** Returns what the replica does, as the rest of a sentence about it. */
+    public String describe() {
+        return switch (phase) {
+            case "WAITING" -> "waits for a checkpoint transfer";
+            case "INSTALLING" -> "installs a checkpoint of " + (totalBytes >> 20) + " MiB";
+            default ->
+                "has received " + (receivedBytes >> 20) + " MiB of a checkpoint of " + (totalBytes >> 20) + " MiB";
+        };
+    }
+}
