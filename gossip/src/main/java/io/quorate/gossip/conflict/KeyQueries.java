@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 
@@ -66,13 +67,14 @@ public final class KeyQueries {
         return KeyRecord.read(snapshot, Rows.of(Rows.RECORDS, key)).count(DataType.VALUE) > 1;
     }
 
-    /** Visits each existing key in order, with bytes that are equal on all replicas that applied the same writes. */
-    public static void visitLive(KeyView snapshot, BiConsumer<Bytes, Bytes> visitor) {
-        visitRecords(snapshot, (key, record) -> {
+    /**
+     * Visits the existing keys from one on, until the visitor returns false. Their bytes are equal on all replicas that applied the same writes.
+     */
+    public static void visitLive(KeyView snapshot, Bytes from, BiPredicate<Bytes, Bytes> visitor) {
+        snapshot.scan(Rows.of(Rows.RECORDS, from), Optional.of(Rows.end(Rows.RECORDS)), (row, stored) -> {
+            KeyRecord record = KeyRecord.decode(stored);
             record.collect(dot -> true);
-            if (record.exists()) {
-                visitor.accept(key, record.encode());
-            }
+            return !record.exists() || visitor.test(Rows.keyOf(row), record.encode());
         });
     }
 

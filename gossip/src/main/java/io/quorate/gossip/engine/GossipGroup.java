@@ -38,6 +38,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -209,26 +210,28 @@ final class GossipGroup implements MultiMasterGroup {
     @Override
     public Fingerprint digest() {
         try (ReplicaStore.Snapshot snapshot = parts.store().snapshot()) {
-            return fingerprint(snapshot);
+            return fingerprint(snapshot, Bytes.EMPTY, (key, value) -> true);
         }
     }
 
     @Override
-    public Fingerprint digest(ReplicaStore.View snapshot) {
+    public Fingerprint digest(ReplicaStore.View snapshot, Bytes from, BiPredicate<Bytes, Bytes> continues) {
         if (KeyQueries.awaitsRepair(StoredKeys.keysOf(snapshot))) {
             throw new ReadUnavailableException(
                     RejectReason.UNAVAILABLE, "it waits for the repair of late writes, which needs all replicas");
         }
-        return fingerprint(snapshot);
+        return fingerprint(snapshot, from, continues);
     }
 
-    private static Fingerprint fingerprint(ReplicaStore.View snapshot) {
+    private static Fingerprint fingerprint(
+            ReplicaStore.View snapshot, Bytes from, BiPredicate<Bytes, Bytes> continues) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             long[] keys = {0};
-            KeyQueries.visitLive(StoredKeys.keysOf(snapshot), (key, value) -> {
+            KeyQueries.visitLive(StoredKeys.keysOf(snapshot), from, (key, value) -> {
                 digest.update(new Encoder().bytes(key).bytes(value).toBytes().buffer());
                 keys[0]++;
+                return continues.test(key, value);
             });
             long applied = StoredKeys.vectorOf(snapshot.position()).count();
             return new Fingerprint(applied, HexFormat.of().formatHex(digest.digest()), keys[0]);

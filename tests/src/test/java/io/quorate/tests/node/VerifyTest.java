@@ -48,18 +48,38 @@ class VerifyTest {
         nodes = new ComparedNodes(directory);
     }
 
+    /** Has a node coordinate the comparison of a range that holds one key. */
+    private List<Result> compareNextKey(int node, ShardId shard) {
+        return nodes
+                .host("n" + node)
+                .shards()
+                .comparisons()
+                .compareNextRange(nodes.admin.find(shard).groupId(), 1)
+                .orElseThrow()
+                .replicas()
+                .stream()
+                .map(Replica::result)
+                .toList();
+    }
+
     @Test
     void aReplicaWithADamagedStateIsSetAsideAndCanBeRebuiltOnEveryEngine() throws IOException {
         for (String engine : List.of("raft", "paxos", "gossip")) {
             ShardId shard = nodes.create(engine, "kv", Consensus.of(engine));
+            nodes.put(shard, "first");
             nodes.put(shard, "lost");
+            nodes.put(shard, "other");
             assertThat(nodes.verify(shard)).containsOnly(Result.EQUAL).hasSize(3);
             StateStore store = nodes.store(1, shard);
             StateBatch damage = new StateBatch();
             damage.delete(Keyspace.USER, Bytes.utf8(engine.equals("gossip") ? "klost" : "lost"));
             store.write(damage, store.position());
 
-            assertThat(nodes.verify(shard)).containsExactly(Result.DIFFERENT, Result.EQUAL, Result.EQUAL);
+            List<Result> found = List.of();
+            for (int key = 0; key < 3 && !found.contains(Result.DIFFERENT); key++) {
+                found = compareNextKey(2 + key % 2, shard);
+            }
+            assertThat(found).containsExactly(Result.DIFFERENT, Result.EQUAL, Result.EQUAL);
             await().atMost(LocalCluster.TIMEOUT)
                     .until(() -> nodes.setAside(1, shard).size() == 1);
             assertThat(nodes.verify(shard)).containsExactly(Result.DIFFERENT, Result.EQUAL, Result.EQUAL);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
@@ -83,8 +84,12 @@ public interface MultiMasterGroup {
     /** Reads the whole state. */
     Fingerprint digest();
 
-    /** Reads a snapshot of this replica's store. Snapshots with equal positions have equal fingerprints on all replicas. */
-    default Fingerprint digest(ReplicaStore.View snapshot) {
+    /**
+     * Reads a snapshot of this replica's store from a key on. Snapshots with equal positions have equal keys and values on all replicas.
+     *
+     * @param continues gets each key and value that the fingerprint covers, and returns false after the last one that is wanted
+     */
+    default Fingerprint digest(ReplicaStore.View snapshot, Bytes from, BiPredicate<Bytes, Bytes> continues) {
         throw new ReadUnavailableException(RejectReason.INVALID, "this engine cannot compare its replicas");
     }
 

@@ -78,7 +78,10 @@ final class ReplicaState {
 
     Map<Bytes, Bytes> liveRows() {
         Map<Bytes, Bytes> rows = new TreeMap<>();
-        KeyQueries.visitLive(store, rows::put);
+        KeyQueries.visitLive(store, Bytes.EMPTY, (key, value) -> {
+            rows.put(key, value);
+            return true;
+        });
         return rows;
     }
 }

@@ -34,6 +34,9 @@ public final class VerifyOperations {
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
 
+    /** A coordinator keeps its result for a minute, which is longer than so many calls take. */
+    private static final int MAX_UNANSWERED_POLLS = 5;
+
     private VerifyOperations() {}
 
     static LogOps.Verifying answer(ShardHost host, HostedShard replica, LogOps.Verify request) {
@@ -102,9 +105,7 @@ public final class VerifyOperations {
     private static ShardVerification askAt(ClusterCalls calls, ShardId shard, Peer peer, Consumer<String> progress) {
         LogOps.Verify request = new LogOps.Verify(shard, UUID.randomUUID().toString());
         LogOps.Verifying answer = calls.call(peer, LogOps.VERIFY, request, CALL_TIMEOUT);
-        for (String told = "";
-                answer.result().isEmpty();
-                answer = calls.call(peer, LogOps.VERIFY, request, CALL_TIMEOUT)) {
+        for (String told = ""; answer.result().isEmpty(); answer = poll(calls, peer, request)) {
             if (!told.equals(answer.progress().orElse(""))) {
                 told = answer.progress().orElse("");
                 progress.accept(shard + ": " + told);
@@ -115,5 +116,18 @@ public final class VerifyOperations {
             throw new AdminException(AdminError.REFUSED, "the replica is closed, or waits to be added");
         }
         return found;
+    }
+
+    /** Outwaits a stall of the coordinator, because another member would have to begin again. */
+    private static LogOps.Verifying poll(ClusterCalls calls, Peer peer, LogOps.Verify request) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return calls.call(peer, LogOps.VERIFY, request, CALL_TIMEOUT);
+            } catch (AdminException e) {
+                if (e.kind() != AdminError.NO_ANSWER || attempt == MAX_UNANSWERED_POLLS) {
+                    throw e;
+                }
+            }
+        }
     }
 }

@@ -36,7 +36,9 @@ record CompareCalls(PeerId self, PeerTransport transport) {
         /** Asks which build computes the digests of an own state. It has only the group, and gets a text. Release 0.3 lacks this kind and the next. */
         BUILD,
         /** As {@link #PIN}, followed by the build that the coordinator expects, and a flag that says whether it runs in the background. */
-        PIN_OWN
+        PIN_OWN,
+        /** As a slow {@link #SCAN}, but of one {@link KeyRange}, whose first key and budget follow. Release 0.5 lacks this kind. */
+        SCAN_RANGE
     }
 
     record Request(PeerId sender, Kind kind, Bytes body) {}
@@ -66,5 +68,14 @@ record CompareCalls(PeerId self, PeerTransport transport) {
     static boolean isUnsupported(Throwable failure) {
         Status.Code code = Status.fromThrowable(failure).getCode();
         return code == Status.Code.NOT_FOUND || code == Status.Code.UNIMPLEMENTED;
+    }
+
+    /** Returns true if a call reached the other node and was refused there, as one of an unknown kind is. */
+    static boolean isRefused(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.ABORTED;
+    }
+
+    static boolean isTimeout(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
 }

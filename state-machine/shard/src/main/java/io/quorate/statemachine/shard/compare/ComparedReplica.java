@@ -3,11 +3,13 @@ package io.quorate.statemachine.shard.compare;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReplicaProblem;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -29,6 +31,9 @@ final class ComparedReplica {
     final StatePins pins;
     final ComparisonSchedule schedule;
 
+    /** The key at which the next background comparison begins. */
+    final Bookmark bookmark;
+
     /** Present for a shard without a leader. */
     final Optional<MultiMasterGroup> multiMaster;
 
@@ -40,6 +45,10 @@ final class ComparedReplica {
     private final AtomicBoolean settingAside = new AtomicBoolean();
     private volatile Optional<String> stopped = Optional.empty();
     private volatile boolean disputed;
+
+    /** The replicas have agreed on all keys below this one since the last dispute. */
+    private volatile Bytes agreedBelow = Bytes.EMPTY;
+
     private volatile Optional<ReplicaProblem> logWarning = Optional.empty();
 
     ComparedReplica(
@@ -57,6 +66,7 @@ final class ComparedReplica {
         this.multiMaster = multiMaster;
         this.host = host;
         this.disputeFile = ReplicaComparisons.disputeFile(host.directory(), group);
+        this.bookmark = new Bookmark(ReplicaComparisons.bookmarkFile(host.directory(), group));
         this.disputed = Files.exists(disputeFile);
 
         showWarning();
@@ -109,7 +119,28 @@ final class ComparedReplica {
         }
     }
 
-    void dispute(boolean now) throws IOException {
+    void dispute() throws IOException {
+        agreedBelow = Bytes.EMPTY;
+        setDisputed(true);
+    }
+
+    /**
+     * Notes that the replicas agree on a range of keys. A dispute ends only when such ranges have covered the whole state since.
+     *
+     * @param end empty if the range reaches the end of the state
+     */
+    void agreed(Bytes from, Optional<Bytes> end) throws IOException {
+        if (from.compareTo(agreedBelow) > 0) {
+            return;
+        }
+        if (end.isEmpty()) {
+            setDisputed(false);
+        } else if (end.get().compareTo(agreedBelow) > 0) {
+            agreedBelow = end.get();
+        }
+    }
+
+    private void setDisputed(boolean now) throws IOException {
         if (now == disputed) {
             return;
         }

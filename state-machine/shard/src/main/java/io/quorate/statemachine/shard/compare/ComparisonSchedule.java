@@ -11,7 +11,10 @@ final class ComparisonSchedule {
     private long lastNanos;
     private boolean urgent = true;
 
-    /** The applied index before the last comparison, if that found all replicas equal. */
+    /** True between two ranges of one pass over the state. */
+    private boolean continues;
+
+    /** The applied index before the last pass, if that has found all replicas equal at this index in all its ranges. */
     private OptionalLong equalAt = OptionalLong.empty();
 
     ComparisonSchedule(Periods periods, long nowNanos) {
@@ -22,12 +25,20 @@ final class ComparisonSchedule {
     boolean isDue(long nowNanos, long appliedIndex, boolean disputed) {
         Duration pause =
                 equalAt.equals(OptionalLong.of(appliedIndex)) ? periods.idleComparison() : periods.comparison();
-        return nowNanos - lastNanos >= (urgent || disputed ? periods.urgentComparison() : pause).toNanos();
+        return continues || nowNanos - lastNanos >= (urgent || disputed ? periods.urgentComparison() : pause).toNanos();
     }
 
-    void finished(long nowNanos, long appliedIndex, boolean equal) {
+    /**
+     * Notes the comparison of one range.
+     *
+     * @param first true if it began at the first key
+     * @param more true if it was compared, and another range follows
+     */
+    void finished(long nowNanos, long appliedIndex, boolean equal, boolean first, boolean more) {
+        boolean equalBefore = first || continues && equalAt.equals(OptionalLong.of(appliedIndex));
         lastNanos = nowNanos;
         urgent = false;
-        equalAt = equal ? OptionalLong.of(appliedIndex) : OptionalLong.empty();
+        continues = more;
+        equalAt = equal && equalBefore ? OptionalLong.of(appliedIndex) : OptionalLong.empty();
     }
 }

@@ -62,6 +62,9 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private static final int TICKS_PER_ROUND = 2;
     private static final int TICKS_PER_SEARCH = 10;
 
+    /** A background comparison holds its snapshots while the replicas read this much. */
+    private static final long RANGE_BYTES = 64 << 20;
+
     /** Stops a replica durably, and keeps its data. */
     public interface SetAside {
         void run(ShardDescriptor shard, String reason) throws IOException;
@@ -70,7 +73,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     /**
      * What the comparisons need of their node.
      *
-     * @param directory holds two small files for each group
+     * @param directory holds three small files for each group
      * @param changed returns the replicas that may have changed since a reader's last call
      */
     public record Host(
@@ -132,6 +135,10 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         return directory.resolve(group + ".differs");
     }
 
+    static Path bookmarkFile(Path directory, UUID group) {
+        return directory.resolve(group + ".compared");
+    }
+
     private static Path markFile(Path directory, UUID group) {
         return directory.resolve(group + ".applied");
     }
@@ -140,6 +147,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public static void deleteFiles(Path directory, UUID group) throws IOException {
         Files.deleteIfExists(disputeFile(directory, group));
         Files.deleteIfExists(markFile(directory, group));
+        Files.deleteIfExists(bookmarkFile(directory, group));
     }
 
     /** Returns the newest run that a closed replica is known to have applied. */
@@ -269,17 +277,44 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         }
     }
 
+    /** The shards take turns by ranges, so a large one delays no other for long. */
     private void compareDueStates() {
-        for (ComparedReplica replica : List.copyOf(replicas.values())) {
-            LogStatus status = replica.shard.status();
-            if (coordinates(replica, status)
-                    && replica.schedule.isDue(System.nanoTime(), status.appliedIndex(), replica.isDisputed())) {
-                ShardVerification found = run(new StateComparison(calls, replica, true, closed));
-                replica.schedule.finished(
-                        System.nanoTime(), status.appliedIndex(), found.result() == ShardVerification.Result.EQUAL);
-                log.debug("[{}] {}", host.self(), found);
+        boolean more = true;
+        while (more && closed.getCount() > 0) {
+            more = false;
+            for (ComparedReplica replica : List.copyOf(replicas.values())) {
+                more |= compareIfDue(replica);
             }
         }
+    }
+
+    /** Returns true if another range of the shard is due. */
+    private boolean compareIfDue(ComparedReplica replica) {
+        LogStatus status = replica.shard.status();
+        if (!coordinates(replica, status)
+                || !replica.schedule.isDue(System.nanoTime(), status.appliedIndex(), replica.isDisputed())) {
+            return false;
+        }
+        StateComparison comparison = StateComparison.ofNextRange(calls, replica, RANGE_BYTES, closed);
+        ShardVerification found = run(comparison);
+        replica.schedule.finished(
+                System.nanoTime(),
+                status.appliedIndex(),
+                found.result() == ShardVerification.Result.EQUAL,
+                comparison.beganAtFirstKey(),
+                comparison.hasNextRange());
+        log.debug("[{}] {}", host.self(), found);
+        return comparison.hasNextRange();
+    }
+
+    /**
+     * Compares a group's next range of keys as the background does, but now and with this budget. Blocks.
+     *
+     * @return empty if this node has no replica with data
+     */
+    public Optional<ShardVerification> compareNextRange(UUID group, long rangeBytes) {
+        return Optional.ofNullable(replicas.get(group))
+                .map(replica -> run(StateComparison.ofNextRange(calls, replica, rangeBytes, closed)));
     }
 
     /** The leader coordinates, or else the member with the lowest name. */
@@ -309,7 +344,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public synchronized Optional<Verifying> verify(UUID group, String id) {
         ComparedReplica replica = replicas.get(group);
         if (!verifying.containsKey(id) && replica != null && replica.isServed() && !replica.isStopped()) {
-            StateComparison comparison = new StateComparison(calls, replica, false, closed);
+            StateComparison comparison = StateComparison.ofWholeState(calls, replica, closed);
             Verifying begun = new Verifying(
                     comparison::progress, CompletableFuture.supplyAsync(() -> run(comparison), verifiers));
             verifying.put(id, begun);

@@ -15,23 +15,27 @@ import java.util.Optional;
  * @param index how far its store is now; -1 in a shard without a total order. With a problem, it tells whether the replica
  *     was stopped for a difference, in a way that earlier releases ignore
  * @param position identifies the pinned state: its index or its version vector; empty until it is pinned
+ * @param next where the next range begins, if the digest covers a range that ends before the state does. Only then is it encoded, so a
+ *     coordinator that knows no ranges never sees it
  */
 record ScanState(
         String problem,
         long index,
         Optional<Bytes> position,
         long readBytes,
-        Optional<MultiMasterGroup.Fingerprint> digest) {
+        Optional<MultiMasterGroup.Fingerprint> digest,
+        Optional<Bytes> next) {
     private static final long FAILED = -2;
     private static final long DIVERGED = -3;
 
     static ScanState failed(String problem) {
-        return new ScanState(problem, problem.isEmpty() ? -1 : FAILED, Optional.empty(), 0, Optional.empty());
+        return new ScanState(
+                problem, problem.isEmpty() ? -1 : FAILED, Optional.empty(), 0, Optional.empty(), Optional.empty());
     }
 
     static ScanState failed(ReplicaProblem problem) {
         long index = problem.kind() == ReplicaProblem.Kind.DIVERGED ? DIVERGED : FAILED;
-        return new ScanState(problem.text(), index, Optional.empty(), 0, Optional.empty());
+        return new ScanState(problem.text(), index, Optional.empty(), 0, Optional.empty(), Optional.empty());
     }
 
     /** Returns whether it cannot take part because it was stopped for a difference. */
@@ -40,15 +44,16 @@ record ScanState(
     }
 
     Bytes encode() {
-        return new Encoder()
+        Encoder encoded = new Encoder()
                 .bytes(Bytes.utf8(problem))
                 .number(index)
                 .list(position.stream().toList(), Encoder::bytes)
                 .number(readBytes)
                 .list(digest.stream().toList(), (out, found) -> out.number(found.applied())
                         .text(found.sha256())
-                        .number(found.keys()))
-                .toBytes();
+                        .number(found.keys()));
+        next.ifPresent(encoded::bytes);
+        return encoded.toBytes();
     }
 
     static ScanState decode(Bytes bytes) {
@@ -64,6 +69,7 @@ record ScanState(
                                 .list(from ->
                                         new MultiMasterGroup.Fingerprint(from.number(), from.text(), from.number()))
                                 .stream()
-                                .findAny()));
+                                .findAny(),
+                        in.remaining() > 0 ? Optional.of(in.bytes()) : Optional.empty()));
     }
 }

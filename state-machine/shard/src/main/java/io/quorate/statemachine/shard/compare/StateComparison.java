@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -27,13 +28,18 @@ import java.util.stream.Collectors;
 
 /**
  * Coordinates one comparison of a shard's states: all replicas pin the same position, read it, and learn each other's digests. Nothing is
- * written to the log. On a busy shard, the position is an index slightly ahead of all replicas. Blocking; one thread runs it.
+ * written to the log. On a busy shard, the position is an index slightly ahead of all replicas. In the background, they read only the range of
+ * keys after the bookmark, unless the state is an application's own or a replica's release knows no ranges. Blocking; one thread runs it.
  */
 final class StateComparison {
     private static final long POLL_MILLIS = 50;
     private static final long SLOW_POLL_MILLIS = 500;
     private static final int POLLS_PER_ATTEMPT = 20;
     private static final int MAX_MISSED_POLLS = 3;
+
+    /** A node that stalls while it reads gets nearly the minute after which it would release its snapshot. */
+    private static final int MAX_SCAN_TIMEOUTS = 10;
+
     private static final long REPAIR_MILLIS = 3000;
 
     /** After this, replicas that lag are left out. After twice as long, the comparison is given up. */
@@ -50,8 +56,31 @@ final class StateComparison {
     private final Map<PeerId, String> builds = new HashMap<>();
     private final List<Replica> results = new ArrayList<>();
     private volatile String progress = "waiting for the replicas to reach one position";
+    private boolean scanning;
 
-    StateComparison(CompareCalls calls, ComparedReplica replica, boolean throttled, CountDownLatch closed) {
+    /** The budget of the range; empty if the whole state is compared. */
+    private OptionalLong rangeBytes = OptionalLong.empty();
+
+    private Bytes from = Bytes.EMPTY;
+    private Optional<Bytes> next = Optional.empty();
+
+    /** Returns a comparison of the whole state at full speed. */
+    static StateComparison ofWholeState(CompareCalls calls, ComparedReplica replica, CountDownLatch closed) {
+        return new StateComparison(calls, replica, false, closed);
+    }
+
+    /** Returns a throttled comparison of the range after the replica's bookmark, which it moves on. */
+    static StateComparison ofNextRange(
+            CompareCalls calls, ComparedReplica replica, long rangeBytes, CountDownLatch closed) {
+        StateComparison comparison = new StateComparison(calls, replica, true, closed);
+        if (!comparison.ownState) {
+            comparison.rangeBytes = OptionalLong.of(rangeBytes);
+            comparison.from = replica.bookmark.read();
+        }
+        return comparison;
+    }
+
+    private StateComparison(CompareCalls calls, ComparedReplica replica, boolean throttled, CountDownLatch closed) {
         this.closed = closed;
         this.calls = calls;
         this.replica = replica;
@@ -63,6 +92,15 @@ final class StateComparison {
         return progress;
     }
 
+    boolean beganAtFirstKey() {
+        return from.isEmpty();
+    }
+
+    /** Returns true if a range was compared, and the state goes on after it. */
+    boolean hasNextRange() {
+        return next.isPresent();
+    }
+
     ShardVerification run() throws InterruptedException {
         return run(replica.multiMaster.isPresent());
     }
@@ -72,12 +110,14 @@ final class StateComparison {
         List<Peer> members = replica.shard.status().peers();
         List<Peer> holders =
                 members.stream().filter(peer -> peer.role().holdsData()).toList();
+        results.clear();
+        active.clear();
         holders.forEach(peer -> active.put(peer, ScanState.failed("")));
         int needed = Math.min(2, holders.size());
         learnBuilds(holders);
         align();
-        if (active.size() >= needed) {
-            scan();
+        if (active.size() >= needed && !scan()) {
+            return run(confirm);
         }
         if (active.size() < needed) {
             List.copyOf(active.keySet())
@@ -87,11 +127,11 @@ final class StateComparison {
         active.forEach((peer, state) ->
                 digests.put(peer.id(), state.digest().orElseThrow().sha256()));
         if (confirm && Set.copyOf(digests.values()).size() > 1) {
-            results.clear();
             pause(REPAIR_MILLIS);
             return run(false);
         }
         finish(holders, digests);
+        moveBookmark();
         active.forEach((peer, state) -> {
             MultiMasterGroup.Fingerprint own = state.digest().orElseThrow();
             Result result = Verdicts.resultOf(peer.id(), members, digests, builds);
@@ -187,16 +227,39 @@ final class StateComparison {
                 .orElse(List.of());
     }
 
-    private void scan() throws InterruptedException {
-        ask(Kind.SCAN, body().flag(throttled));
-        while (anyLacks(ScanState::digest)) {
+    /** Returns false if a replica has refused a range, so that all must begin again with the whole state. */
+    private boolean scan() throws InterruptedException {
+        if (rangeBytes.isEmpty()) {
+            ask(Kind.SCAN, body().flag(throttled));
+        } else {
+            ask(Kind.SCAN_RANGE, body().bytes(from).number(rangeBytes.getAsLong()));
+            if (rangeBytes.isEmpty()) {
+                return false;
+            }
+        }
+        scanning = true;
+        for (long millis = POLL_MILLIS;
+                anyLacks(ScanState::digest);
+                millis = Math.min(SLOW_POLL_MILLIS, millis * 5 / 4)) {
             progress = active.keySet().stream()
                     .map(peer ->
                             peer.id().node() + " has read " + (active.get(peer).readBytes() >> 20) + " MiB")
                     .sorted()
                     .collect(Collectors.joining(", "));
-            pause(throttled ? SLOW_POLL_MILLIS : POLL_MILLIS);
+            pause(millis);
             ask(Kind.POLL, body());
+        }
+        scanning = false;
+        return true;
+    }
+
+    /** Replicas that differ may end their ranges at different keys. The lowest one leaves no key out. */
+    private void moveBookmark() {
+        if (throttled && !active.isEmpty()) {
+            next = active.values().stream()
+                    .flatMap(state -> state.next().stream())
+                    .min(Comparator.naturalOrder());
+            replica.bookmark.write(next.orElse(Bytes.EMPTY));
         }
     }
 
@@ -249,7 +312,11 @@ final class StateComparison {
                     drop(peer, state.isDiverged() ? Result.DIFFERENT : Result.NOT_COMPARED, state.problem());
                 }
             } catch (ExecutionException e) {
-                if (kind != Kind.POLL || missed.merge(peer, 1, Integer::sum) >= MAX_MISSED_POLLS) {
+                int allowed = scanning && CompareCalls.isTimeout(e) ? MAX_SCAN_TIMEOUTS : MAX_MISSED_POLLS;
+                if (kind == Kind.SCAN_RANGE && CompareCalls.isRefused(e)) {
+                    rangeBytes = OptionalLong.empty();
+                    from = Bytes.EMPTY;
+                } else if (kind != Kind.POLL || missed.merge(peer, 1, Integer::sum) >= allowed) {
                     drop(
                             peer,
                             CompareCalls.isUnsupported(e)

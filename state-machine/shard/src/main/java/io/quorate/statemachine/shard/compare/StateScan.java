@@ -13,17 +13,16 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 
-/** Reads one pinned state of a replica into a digest. Thread-safe. */
+/** Reads one pinned state of a replica, or a range of its keys, into a digest. Thread-safe. */
 final class StateScan {
-    /** A throttled scan rests this many times as long as it has worked, and so takes 1% of one core. */
-    private static final int REST_FACTOR = 99;
+    /** The budget of a node's background scans, which run one at a time. */
+    private static final long THROTTLED_BYTES_PER_SECOND = 4 << 20;
 
-    /** A process that was frozen in the middle of a slice has not worked all that time. */
-    private static final long MAX_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long THROTTLED_SLICE_BYTES = 1 << 20;
+    private static final long FAST_SLICE_BYTES = 64 << 20;
 
     final ComparedReplica replica;
 
@@ -31,12 +30,14 @@ final class StateScan {
     final boolean mayJudge;
 
     private final StatePins.Pin pin;
-    private final AtomicLong readBytes = new AtomicLong();
+    private volatile long readBytes;
     private volatile Optional<MultiMasterGroup.Fingerprint> digest = Optional.empty();
     private volatile Optional<String> failure = Optional.empty();
     private volatile Optional<Bytes> position = Optional.empty();
     private volatile long askedAtNanos = System.nanoTime();
-    private long workingSinceNanos;
+
+    /** Present if only a range is read. */
+    private volatile Optional<KeyRange> range = Optional.empty();
 
     StateScan(ComparedReplica replica, long index, boolean mayJudge) {
         this.replica = replica;
@@ -52,52 +53,67 @@ final class StateScan {
                 .map(at -> ordered
                         ? new Encoder().number(at.index()).toBytes()
                         : CheckpointedStore.viewOf(pin, bytes -> {}).position().orElse(Bytes.EMPTY)));
+        Optional<MultiMasterGroup.Fingerprint> found = digest;
+        Optional<Bytes> next = found.flatMap(done -> next());
         return failure.map(ScanState::failed)
-                .orElseGet(() -> new ScanState("", index, position, readBytes.get(), digest));
+                .orElseGet(() -> new ScanState("", index, position, readBytes, found, next));
+    }
+
+    /** Returns where the next range begins. It is empty until there is a digest, and if that reaches the end of the state. */
+    Optional<Bytes> next() {
+        return digest.flatMap(done -> range).flatMap(KeyRange::next);
+    }
+
+    /** Returns the first key of the range, or empty if the whole state is read. */
+    Optional<Bytes> rangeStart() {
+        return range.map(KeyRange::from);
     }
 
     boolean isAbandoned() {
         return System.nanoTime() - askedAtNanos > TimeUnit.MINUTES.toNanos(1);
     }
 
+    /** Must be called before {@link #run}. */
+    void limitTo(KeyRange keys) {
+        range = Optional.of(keys);
+    }
+
     void run(boolean throttled) {
-        workingSinceNanos = System.nanoTime();
-        LongConsumer pause = bytes -> pause(bytes, throttled);
+        KeyRange keys = range.orElseGet(KeyRange::whole);
+        LongConsumer pause = costBytes -> {
+            readBytes = keys.readBytes();
+            if (throttled) {
+                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(costBytes) / THROTTLED_BYTES_PER_SECOND);
+            }
+        };
+        pin.useSlicesOf(throttled ? THROTTLED_SLICE_BYTES : FAST_SLICE_BYTES);
         try (pin) {
             digest = Optional.of(
                     replica.multiMaster.isPresent()
-                            ? replica.multiMaster.get().digest(CheckpointedStore.viewOf(pin, pause))
-                            : digestKeys(pause));
+                            ? replica.multiMaster
+                                    .get()
+                                    .digest(CheckpointedStore.viewOf(pin, pause), keys.from(), keys::add)
+                            : digestKeys(keys, pause));
         } catch (RuntimeException | NoSuchAlgorithmException e) {
             failure = Optional.of("its state cannot be read: " + e.getMessage());
         }
     }
 
-    private MultiMasterGroup.Fingerprint digestKeys(LongConsumer pause) throws NoSuchAlgorithmException {
+    private MultiMasterGroup.Fingerprint digestKeys(KeyRange keys, LongConsumer pause) throws NoSuchAlgorithmException {
         long lsn = pin.position().orElse(Position.START).lsn().value();
         MessageDigest sha = MessageDigest.getInstance("SHA-256");
-        long[] keys = {0};
         pin.scan(
-                Bytes.EMPTY,
+                keys.from(),
                 Optional.empty(),
                 (key, value) -> {
                     for (Bytes part : List.of(key, value)) {
                         sha.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, part.length()));
                         sha.update(part.buffer());
                     }
-                    keys[0]++;
-                    return true;
+                    return keys.add(key, value);
                 },
                 pause);
-        return new MultiMasterGroup.Fingerprint(lsn, HexFormat.of().formatHex(sha.digest()), keys[0]);
-    }
-
-    private void pause(long bytes, boolean throttled) {
-        readBytes.addAndGet(bytes);
-        if (throttled) {
-            LockSupport.parkNanos(Math.min(MAX_REST_NANOS, (System.nanoTime() - workingSinceNanos) * REST_FACTOR));
-            workingSinceNanos = System.nanoTime();
-        }
+        return new MultiMasterGroup.Fingerprint(lsn, HexFormat.of().formatHex(sha.digest()), keys.rows());
     }
 
     void close() {

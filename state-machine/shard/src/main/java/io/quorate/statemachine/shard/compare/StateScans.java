@@ -87,6 +87,9 @@ final class StateScans {
         if (kind == CompareCalls.Kind.SCAN) {
             boolean throttled = in.flag();
             (throttled ? slow : fast).execute(() -> scan.run(throttled));
+        } else if (kind == CompareCalls.Kind.SCAN_RANGE) {
+            scan.limitTo(new KeyRange(in.bytes(), in.number()));
+            slow.execute(() -> scan.run(true));
         } else if (kind == CompareCalls.Kind.FINISH) {
             scans.remove(id).close();
             judge(
@@ -140,14 +143,20 @@ final class StateScans {
         }
         Optional<String> majority = Verdicts.majorityDigest(members, digests);
         boolean disputed = majority.isEmpty() && Set.copyOf(digests.values()).size() > 1;
+        Optional<Bytes> next = scan.next();
+        if (scan.rangeStart().isPresent()) { // Any replica may coordinate the next range.
+            replica.bookmark.write(next.orElse(Bytes.EMPTY));
+        }
         try {
             if (majority.isPresent() && !majority.get().equals(digests.get(host.self()))) {
                 replica.stop(
                         "its state at LSN "
                                 + scan.state().digest().orElseThrow().applied()
                                 + " is not that of the majority; check its disk, and that the application's apply is deterministic");
-            } else if (disputed || majority.isPresent() || digests.size() == holders.size()) {
-                replica.dispute(disputed);
+            } else if (disputed) {
+                replica.dispute();
+            } else if (majority.isPresent() || digests.size() == holders.size()) {
+                replica.agreed(scan.rangeStart().orElse(Bytes.EMPTY), next);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

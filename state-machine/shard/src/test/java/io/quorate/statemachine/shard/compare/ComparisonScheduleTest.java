@@ -23,10 +23,33 @@ class ComparisonScheduleTest {
 
     @Test
     void anEqualShardWaitsADayUnlessItChangesOrIsDisputed() {
-        schedule.finished(0, 7, true);
+        schedule.finished(0, 7, true, true, false);
 
         assertDueAfter(24 * 60, 7, false);
         assertDueAfter(10, 8, false);
         assertDueAfter(1, 7, true);
+    }
+
+    @Test
+    void theRangesOfAPassFollowEachOtherAtOnce() {
+        schedule.finished(0, 7, true, true, true);
+        assertThat(schedule.isDue(0, 7, false)).isTrue();
+
+        schedule.finished(0, 7, true, false, false);
+        assertDueAfter(24 * 60, 7, false);
+    }
+
+    @Test
+    void aShardWaitsADayOnlyIfAllRangesWereEqualAtOneIndex() {
+        schedule.finished(0, 7, true, false, false);
+        assertDueAfter(10, 7, false);
+
+        schedule.finished(0, 6, true, true, true);
+        schedule.finished(0, 7, true, false, false);
+        assertDueAfter(10, 7, false);
+
+        schedule.finished(0, 7, false, true, true);
+        schedule.finished(0, 7, true, false, false);
+        assertDueAfter(10, 7, false);
     }
 }

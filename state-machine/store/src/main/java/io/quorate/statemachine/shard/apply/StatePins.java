@@ -15,7 +15,7 @@ import java.util.function.BiPredicate;
 import java.util.function.LongConsumer;
 
 /**
- * Snapshots of a store at chosen indices, for comparisons that may take hours. They are read in slices and end with their store, so they
+ * Snapshots of a store at chosen indices, for comparisons that may take long. They are read in slices and end with their store, so they
  * delay neither a close nor the installation of a checkpoint. Thread-safe.
  */
 public final class StatePins {
@@ -35,9 +35,16 @@ public final class StatePins {
     public final class Pin implements AutoCloseable {
         private final long index;
         private volatile Optional<StateSnapshot> snapshot = Optional.empty();
+        private volatile long sliceBytes = SLICE_BYTES;
+        private volatile boolean closing;
 
         private Pin(long index) {
             this.index = index;
+        }
+
+        /** Each slice seeks in every level of the store and begins its read-ahead again, so large slices are faster. */
+        public void useSlicesOf(long bytes) {
+            sliceBytes = bytes;
         }
 
         /** Returns empty until the store has reached the index, and after the close. */
@@ -49,7 +56,7 @@ public final class StatePins {
             return view(keyspace).get(key);
         }
 
-        /** Scans the application's keys, and calls {@code pause} without any lock after each slice, with the slice's bytes. */
+        /** Scans the application's keys, and calls {@code pause} without any lock after each slice, with the slice's bytes and 64 more for each row. */
         public void scan(Bytes from, Optional<Bytes> to, BiPredicate<Bytes, Bytes> visitor, LongConsumer pause) {
             if (snapshot.orElse(null)
                     instanceof OwnSnapshot own) { // Its digest may take long, and outlasts a close safely.
@@ -58,7 +65,7 @@ public final class StatePins {
             }
             Optional<Bytes> next = Optional.of(from);
             while (next.isPresent()) {
-                Slice slice = new Slice(visitor);
+                Slice slice = new Slice(this, visitor);
                 synchronized (this) {
                     view(Keyspace.USER).scan(next.get(), to, slice::visit);
                 }
@@ -68,12 +75,14 @@ public final class StatePins {
         }
 
         private StateView view(Keyspace keyspace) {
-            return snapshot.orElseThrow(() -> StateReader.unavailable("its state was closed or replaced meanwhile"))
+            return snapshot.filter(open -> !closing)
+                    .orElseThrow(() -> StateReader.unavailable("its state was closed or replaced meanwhile"))
                     .uncachedView(keyspace);
         }
 
         @Override
         public void close() {
+            closing = true; // This ends the slice that holds the lock.
             synchronized (StatePins.this) {
                 pins.remove(this);
                 updateWanted();
@@ -86,21 +95,22 @@ public final class StatePins {
     }
 
     private static final class Slice {
+        private final Pin pin;
         private final BiPredicate<Bytes, Bytes> visitor;
         private Optional<Bytes> next = Optional.empty();
         private long bytes;
-        private long rows;
 
-        Slice(BiPredicate<Bytes, Bytes> visitor) {
+        Slice(Pin pin, BiPredicate<Bytes, Bytes> visitor) {
+            this.pin = pin;
             this.visitor = visitor;
         }
 
         boolean visit(Bytes key, Bytes value) {
-            if (bytes + rows++ * ROW_BYTES >= SLICE_BYTES) {
+            if (bytes >= pin.sliceBytes || pin.closing) {
                 next = Optional.of(Bytes.wrap(key.toArray()));
                 return false;
             }
-            bytes += key.length() + value.length();
+            bytes += key.length() + value.length() + ROW_BYTES;
             return visitor.test(key, value);
         }
     }
