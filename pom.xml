@@ -265,6 +265,17 @@
       <properties>
         <includedTags>chaos</includedTags>
         <test.jvms>1</test.jvms>
+        <excludedTags>endurance</excludedTags>
+        <test.compiler.level>4</test.compiler.level>
+      </properties>
+    </profile>
+    <!-- An hour of routine faults on gigabytes of state: mvn -B test -Pendurance -->
+    <profile>
+      <id>endurance</id>
+      <properties>
+        <includedTags>endurance</includedTags>
+        <checkstyle.skip>true</checkstyle.skip>
+        <spotless.check.skip>true</spotless.check.skip>
         <excludedTags/>
         <test.compiler.level>4</test.compiler.level>
       </properties>

@@ -17,7 +17,7 @@ final class ChaosTls {
 
     private ChaosTls() {}
 
-    private static TlsFiles issue() {
+    static TlsFiles issue() {
         try {
             Path parent = Files.createDirectories(Path.of("target", "chaos").toAbsolutePath());
             return new Authority(Files.createTempDirectory(parent, "tls"), "chaos").sign("member");
@@ -31,9 +31,12 @@ final class ChaosTls {
 
     /** Returns the lines for a node's file. */
     static String settings() {
-        return FILES.map(files -> "tls: {certificate: '%s', key: '%s', ca: '%s'}%n"
-                        .formatted(files.certificate(), files.privateKey(), files.trusted()))
-                .orElse("");
+        return FILES.map(ChaosTls::settings).orElse("");
+    }
+
+    static String settings(TlsFiles files) {
+        return "tls: {certificate: '%s', key: '%s', ca: '%s'}%n"
+                .formatted(files.certificate(), files.privateKey(), files.trusted());
     }
 
     static ClientConfig client(List<String> seeds) {
