@@ -93,6 +93,10 @@ record BackupManifest(
                     + files.stream().mapToLong(SavedFile::sizeBytes).sum();
         }
 
+        long diskBytes() {
+            return state.map(SavedState::diskBytes).orElse(0L);
+        }
+
         SavedShard withoutFiles() {
             return new SavedShard(descriptor, standby, state, List.of(), tiering, slots, protection);
         }
@@ -119,6 +123,7 @@ record BackupManifest(
      * @param identity that of the archive's manifest; empty for a layered state
      * @param objects how many the archive has; 0 for a layered state, and in backups of release 0.4
      * @param position only for a layered state; empty in backups of release 0.4
+     * @param diskBytes the room that a restore needs on each member; 0 if that is unknown, as in backups of release 0.5
      */
     record SavedState(
             String path,
@@ -126,9 +131,26 @@ record BackupManifest(
             long sizeBytes,
             Optional<LayeredState> layered,
             @IfSet int objects,
-            Optional<ShardExtent.Position> position) {
+            Optional<ShardExtent.Position> position,
+            @IfSet long diskBytes) {
+        SavedState(
+                String path,
+                String identity,
+                long sizeBytes,
+                Optional<LayeredState> layered,
+                int objects,
+                Optional<ShardExtent.Position> position) {
+            this(path, identity, sizeBytes, layered, objects, position, 0);
+        }
+
         SavedState at(ShardExtent.Position other) {
-            return new SavedState(path, identity, sizeBytes, layered, objects, Optional.of(other));
+            return new SavedState(path, identity, sizeBytes, layered, objects, Optional.of(other), diskBytes);
+        }
+
+        /** A replica may be smaller than its rows, which it compresses, or larger, by rows that are dead and that no restore brings back. */
+        SavedState ofReplica(long replicaBytes) {
+            return new SavedState(
+                    path, identity, sizeBytes, layered, objects, position, Math.min(sizeBytes, replicaBytes));
         }
     }
 

@@ -2,6 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupSteps.Step;
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -11,18 +12,22 @@ import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.health.DiskSpace.Need;
+import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -116,6 +121,7 @@ final class BackupRestore {
                 shards.add(shard);
             }
         }
+        checkRoom(shards, existing.keySet());
         List<Step> steps = new ArrayList<>();
         steps.add(() -> verify(shards, giveUp));
         if (shards.stream()
@@ -144,6 +150,23 @@ final class BackupRestore {
             steps.add(this::warnOfOriginal);
         }
         return steps;
+    }
+
+    /** The plan of each shard has checked that it fits alone. This adds up the shards that will share a node. */
+    private void checkRoom(List<RestoredShard> shards, Set<ShardId> existing) {
+        Map<Peer, Long> incomingBytes = new LinkedHashMap<>();
+        for (RestoredShard shard : shards) {
+            if (!existing.contains(shard.saved().name())) {
+                shard.certainMembers()
+                        .forEach(member ->
+                                incomingBytes.merge(member, shard.saved().diskBytes(), Long::sum));
+            }
+        }
+        NodeSpaces spaces = new DiskRoom(calls).spaces();
+        incomingBytes.forEach((member, bytes) -> spaces.objection(member, Need.COPY, bytes, "the restored shards")
+                .ifPresent(why -> {
+                    throw DiskRoom.refusal(why, "restore fewer shards with --only");
+                }));
     }
 
     /** Some shards of another cluster, or an independent copy, are taken for a test, which needs no protection. */

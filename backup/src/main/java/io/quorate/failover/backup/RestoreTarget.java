@@ -29,14 +29,15 @@ record RestoreTarget(List<NodeRecord> nodes) {
         // An ordered shard is loaded as a standby, and then promoted.
         boolean standby = shard.standby() || preloaded && !engine.isMultiMaster();
         return new ShardOps.Create(
-                shard.name(),
-                shard.descriptor().application(),
-                standby,
-                Optional.of(Math.min(wantedVoters(shard), nodes.size())),
-                sameNames ? voters : List.of(),
-                preloaded,
-                engine,
-                false);
+                        shard.name(),
+                        shard.descriptor().application(),
+                        standby,
+                        Optional.of(Math.min(wantedVoters(shard), nodes.size())),
+                        sameNames ? voters : List.of(),
+                        preloaded,
+                        engine,
+                        false)
+                .loading(shard.diskBytes());
     }
 
     /** Returns the number of voters with data, including those that the shard lacked when it was backed up. */

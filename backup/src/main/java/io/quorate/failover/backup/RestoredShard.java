@@ -104,6 +104,12 @@ final class RestoredShard {
         return needsFiles || mark.stage() != Stage.FINISHED;
     }
 
+    /** Returns the members that a planned shard will get; none if placement has a choice. */
+    List<Peer> certainMembers() {
+        List<Peer> members = record.descriptor().peers();
+        return !request.nodes().isEmpty() || members.size() == target.nodes().size() ? members : List.of();
+    }
+
     /** Another command may have created the shard between the mark and the reservation. */
     private boolean isOfRecord(Mark found) {
         return found.group().equals(record.descriptor().chunkGroupId())

@@ -4,6 +4,7 @@ import io.quorate.failover.backup.BackupManifest.Protection;
 import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminReplies;
@@ -11,6 +12,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -93,18 +95,24 @@ final class ShardBackup {
     SavedShard copy(ShardId name) throws IOException {
         ReplicaStatus status = calls.awaitReadyLeader(name, calls.deadline());
         ShardDescriptor shard = status.descriptor().orElseThrow().withPeers(status.peers());
+        long replicaBytes = new DiskRoom(calls)
+                .spaces()
+                .of(status.address(), name)
+                .map(NodeOps.Space::copyBytes)
+                .orElse(0L);
         if (status.isMultiMaster()) {
             return new SavedShard(
                     shard,
                     false,
-                    copyGossipState(shard),
+                    copyGossipState(shard).map(saved -> saved.ofReplica(replicaBytes)),
                     List.of(),
                     Optional.empty(),
                     List.of(),
                     protectionOf(name, List.of()));
         }
-        Optional<SavedState> state =
-                copyState(shard, () -> calls.locateLeader(shard).address()).map(saved -> withChain(saved, name));
+        Optional<SavedState> state = copyState(
+                        shard, () -> calls.locateLeader(shard).address())
+                .map(saved -> withChain(saved, name).ofReplica(replicaBytes));
         StripedObjects.Listing objects = calls.onLeader(
                         LogOps.OBJECTS,
                         new LogOps.ObjectQuery(name, shard.groupId().toString(), Optional.empty(), true))

@@ -120,6 +120,7 @@ class DiskSpaceCommandTest {
         nodes.stop(3);
 
         nodes.run("leader transfer read n1");
+        awaitRefusal("shards create named --nodes n1,n2", "the disk of n2 has no room for shard named");
         assertThat(nodes.attempt("peers remove read n1").err()).contains("DISK_FULL", "no writes without n1");
         writeUntilRefused("witnessed", "peers remove");
         writeUntilRefused("read", "slot 'away'");

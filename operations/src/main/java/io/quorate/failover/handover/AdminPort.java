@@ -1,12 +1,14 @@
 package io.quorate.failover.handover;
 
 import io.quorate.failover.calls.ArbiterCalls;
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -30,6 +32,7 @@ final class AdminPort implements ClusterPort {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final Consumer<String> progress;
+    private final NodeSpaces spaces;
     private final Map<ShardId, String> leaders = new HashMap<>();
 
     /** Takes a consumer for the progress lines that the creation of a shard reports while it blocks. */
@@ -37,6 +40,7 @@ final class AdminPort implements ClusterPort {
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.progress = progress;
+        this.spaces = new DiskRoom(calls).spaces();
     }
 
     @Override
@@ -86,6 +90,11 @@ final class AdminPort implements ClusterPort {
         return admin.typed().status().stream()
                 .flatMap(node -> node.shards().stream())
                 .toList();
+    }
+
+    @Override
+    public NodeSpaces spaces() {
+        return spaces;
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ops.ProtectionLapses.EndedArchive;
 import io.quorate.topology.Peer;
@@ -36,6 +37,8 @@ interface ClusterPort {
 
     /** Returns the replicas of all nodes that answer. */
     List<ReplicaStatus> replicas();
+
+    NodeSpaces spaces();
 
     TrimSupport trimSupport(ShardId shard);
 

@@ -41,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reads and changes one shard through its leader. Methods that take several calls, or wait, return {@link Work}. */
@@ -249,22 +250,35 @@ final class ShardLeader {
 
     /** Waits until the standbys of these slots are close behind a shard that still takes writes. */
     Work catchUp(List<String> names) {
-        return catchUp(names, MAX_ROUNDS);
+        return catchUp(names, () -> {});
     }
 
-    private Work catchUp(List<String> names, int rounds) {
+    /** The same with a check that runs at each poll, and that objects by throwing. */
+    Work catchUp(List<String> names, Runnable guard) {
+        return catchUp(names, guard, MAX_ROUNDS);
+    }
+
+    private Work catchUp(List<String> names, Runnable guard, int rounds) {
         return timed(began -> all(
-                read(() -> awaitSent(names, state().lsn())),
-                timed(now -> now - began < CLOSE_NANOS || rounds == 1 ? NOTHING : catchUp(names, rounds - 1))));
+                read(() -> awaitSent(names, state().lsn(), guard)),
+                timed(now -> now - began < CLOSE_NANOS || rounds == 1 ? NOTHING : catchUp(names, guard, rounds - 1))));
     }
 
     /** Waits until the receivers of these slots have an entry, and reports how far they are. */
     Work awaitSent(List<String> names, long lsn) {
-        return timed(now -> awaitSent(names, lsn, now + cluster.timeout().toNanos(), List.of()));
+        return awaitSent(names, lsn, () -> {});
     }
 
-    private Work awaitSent(List<String> names, long lsn, long deadline, List<Long> before) {
-        return poll(REPORT_NANOS, () -> lagging(slots(), names, lsn), List::isEmpty, lagging -> {
+    private Work awaitSent(List<String> names, long lsn, Runnable guard) {
+        Supplier<List<SlotInfo>> reading = () -> {
+            guard.run();
+            return lagging(slots(), names, lsn);
+        };
+        return timed(now -> awaitSent(reading, lsn, now + cluster.timeout().toNanos(), List.of()));
+    }
+
+    private Work awaitSent(Supplier<List<SlotInfo>> reading, long lsn, long deadline, List<Long> before) {
+        return poll(REPORT_NANOS, reading, List::isEmpty, lagging -> {
             if (lagging.isEmpty()) {
                 return NOTHING;
             }
@@ -281,7 +295,7 @@ final class ShardLeader {
                 long left = Math.max(deadline - now, extension);
                 return left == 0
                         ? fail(new AdminException(AdminError.BEHIND, describeLag(lagging, lsn)))
-                        : all(Work.waiting(describeLag(lagging, lsn)), awaitSent(names, lsn, now + left, reached));
+                        : all(Work.waiting(describeLag(lagging, lsn)), awaitSent(reading, lsn, now + left, reached));
             });
         });
     }

@@ -53,8 +53,9 @@ import java.util.stream.Stream;
  * Splits a shard. An instance serves one caller.
  *
  * <ol>
- *   <li>Check the request, and store the plan in the metadata.
- *   <li>Create the halves as standbys, and let them catch up. A crash up to here leaves the shard writable.
+ *   <li>Check the request and the nodes' room, and store the plan in the metadata.
+ *   <li>Create the halves as standbys, and let them catch up. A crash up to here leaves the shard writable. If a node runs out of room,
+ *       the split undoes itself.
  *   <li>Demote the shard, and send its last entries. After a crash it takes no writes until the split is continued or aborted.
  *   <li>Seal it. This is the point of no return. It is a record in the shard's own log, so it excludes any promotion of that shard.
  *   <li>Promote the halves, and change the routes. After a crash, the sealed shard still has every write, and can refill a lost half.
@@ -193,6 +194,7 @@ public final class ShardSplit {
         if (request.archives().isPresent() && SplitDependents.archives(slots).isEmpty()) {
             throw source.refusal("has no archive to continue; leave out --archive");
         }
+        new SplitRoom(cluster, leader, halves).requireForStart();
         List<String> warnings = new ArrayList<>();
         for (ShardId half : halves) {
             metadata.call(ShardOps.CREATE, creation(half, leader).on(voters(leader), true));
@@ -246,7 +248,8 @@ public final class ShardSplit {
         if (plan.isAt(Stage.ABORTING)) {
             throw source.refusal("has a split that is being undone; finish that with --abort first");
         }
-        return all(copy(leader), timed(began -> {
+        SplitRoom room = new SplitRoom(cluster, leader, names());
+        return all(attempt(copy(leader, room), AdminException.class, room::undoIfFull), timed(began -> {
             Optional<Long> pausedAt = before.standby() ? Optional.empty() : Optional.of(began);
             AtomicReference<LogState> last = new AtomicReference<>();
             return all(
@@ -286,7 +289,7 @@ public final class ShardSplit {
                 : change(() -> cluster.create(creation(half.id, leader).asHalfOf(plan.get()))));
     }
 
-    private Work copy(ReplicaStatus leader) {
+    private Work copy(ReplicaStatus leader, SplitRoom room) {
         return all(
                 each(
                         halves(),
@@ -295,13 +298,13 @@ public final class ShardSplit {
                                 check(() -> checkUnpromoted(half)),
                                 say("copying shard " + source.id + " to " + half.id),
                                 read(() -> attach(half)))),
-                source.catchUp(SLOTS),
+                source.catchUp(SLOTS, room::requireForRest),
                 addOtherMembers(leader),
                 read(this::keepPlaces),
                 check(this::checkRoutes),
                 // Writes stop only if the plan is still this one, and the metadata can be written.
                 change(() -> plan.advance(Stage.PREPARING)),
-                source.catchUp(SLOTS));
+                source.catchUp(SLOTS, room::requireForRest));
     }
 
     private Work attach(ShardLeader half) {

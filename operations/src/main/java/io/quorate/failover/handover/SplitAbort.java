@@ -7,7 +7,6 @@ import static io.quorate.failover.handover.Work.each;
 import static io.quorate.failover.handover.Work.poll;
 import static io.quorate.failover.handover.Work.read;
 import static io.quorate.failover.handover.Work.say;
-import static io.quorate.failover.handover.Work.undone;
 
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
@@ -31,7 +30,15 @@ final class SplitAbort {
     private final ShardLeader metadata;
     private final StoredPlan plan;
 
+    private final Function<String, Work> end;
+
     SplitAbort(ClusterPort cluster, ShardId shard) {
+        this(cluster, shard, Work::undone);
+    }
+
+    /** @param end turns the description of what was done into the outcome */
+    SplitAbort(ClusterPort cluster, ShardId shard, Function<String, Work> end) {
+        this.end = end;
         this.cluster = cluster;
         this.source = new ShardLeader(cluster, shard);
         this.metadata = new ShardLeader(cluster, ShardId.METADATA);
@@ -45,11 +52,12 @@ final class SplitAbort {
     Work work() {
         plan.load();
         if (plan.unfinished().isEmpty()) {
-            return undone("shard " + source.id + " has no unfinished split");
+            return end.apply("shard " + source.id + " has no unfinished split");
         }
         Work forget = change(() -> plan.set(Optional.empty()));
         if (!source.exists()) {
-            return all(forget, undone("shard " + source.id + " was removed, so " + names() + " are left as they are"));
+            return all(
+                    forget, end.apply("shard " + source.id + " was removed, so " + names() + " are left as they are"));
         }
         return ifUnsealed(state -> {
             List<ShardLeader> halves = names().stream()
@@ -82,7 +90,7 @@ final class SplitAbort {
                         return all(
                                 stays ? NOTHING : source.resume(last),
                                 forget,
-                                undone("the split is undone, and shard " + source.id
+                                end.apply("the split is undone, and shard " + source.id
                                         + (stays ? " stays a standby" : " takes writes")));
                     }));
         });

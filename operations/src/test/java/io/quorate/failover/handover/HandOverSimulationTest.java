@@ -1,15 +1,18 @@
 package io.quorate.failover.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.failover.handover.HandOverSimulation.Fault;
 import io.quorate.failover.handover.HandOverSimulation.Runs;
 import io.quorate.failover.handover.HandOverSimulation.Scenario;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan.Stage;
 import io.quorate.topology.ShardId;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -112,6 +115,46 @@ class HandOverSimulationTest {
         assertThat(new ShardSplit(port, orders, line -> {}).abort()).endsWith("stays a standby");
         assertThat(home.get(orders).isWritable()).isFalse();
         assertThat(home.plans).isEmpty();
+    }
+
+    @Test
+    void aSplitWithoutRoomForTwiceItsHalvesIsRefusedBeforeItsFirstChange() {
+        HandOverSimulation run = new HandOverSimulation(0, Scenario.SPLIT, Runs.IN_THE_COMMAND);
+        run.world.home.freeBytes = () -> 4 * ModelCluster.COPY_BYTES;
+        ClusterPort port = new ModelPort(run.world, run.world.home, new ModelPort.Network() {
+            @Override
+            public <R> R send(ModelPort.Call<R> call) {
+                assertThat(call.changes()).as("%s", call).isFalse();
+                return call.effect().get();
+            }
+        });
+        ShardSplit.Request request =
+                new ShardSplit.Request(List.of(), Optional.of("t"), Optional.empty(), Duration.ofSeconds(1));
+
+        assertThatThrownBy(() -> new ShardSplit(port, HandOverSimulation.ORDERS, line -> {}).run(request))
+                .hasMessageContainingAll("disk of n1", "needs 42 MiB", "40 MiB free", "free some space");
+    }
+
+    @Test
+    void aSplitThatRunsOutOfRoomUndoesItself() {
+        for (Runs runs : Runs.values()) {
+            HandOverSimulation run = new HandOverSimulation(0, Scenario.SPLIT, runs);
+            ModelCluster home = run.world.home;
+            ModelShard source = home.get(HandOverSimulation.ORDERS);
+            boolean[] shrunk = {false};
+            home.freeBytes = () -> {
+                shrunk[0] |= !source.slots.isEmpty();
+                return (shrunk[0] ? 2 : 5) * ModelCluster.COPY_BYTES;
+            };
+            run.runWithFault(0, Fault.NONE);
+
+            assertThat(shrunk).as(run::toString).containsOnly(true);
+            assertThat(run.operatorSteps).as(run::toString).isZero();
+            assertThat(source.isWritable()).as(run::toString).isTrue();
+            assertThat(source.slots).isEmpty();
+            assertThat(home.plans).isEmpty();
+            assertThat(run.world.shards()).allMatch(shard -> shard.id.equals(source.id));
+        }
     }
 
     @Test

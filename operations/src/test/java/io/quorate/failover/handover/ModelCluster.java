@@ -25,9 +25,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.LongSupplier;
 
 /** A cluster's metadata and shards. It answers admin operations as {@code ClusterOperations} and {@code RouteOperations} do. */
 final class ModelCluster {
+    /** The size that every shard reports, but for the halves of a split. */
+    static final long COPY_BYTES = 10 << 20;
+
     final String address;
     final Map<ShardId, ModelShard> shards = new TreeMap<>();
     final Map<String, Route> routes = new TreeMap<>();
@@ -35,6 +39,9 @@ final class ModelCluster {
 
     /** False for shards below feature level 10, as far as their demotions go. */
     boolean hasTickets = true;
+
+    /** What every node reports. */
+    LongSupplier freeBytes = () -> 1L << 40;
 
     long downUntilNanos;
 

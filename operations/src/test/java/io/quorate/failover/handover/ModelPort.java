@@ -5,9 +5,12 @@ import io.quorate.failover.handover.ModelShard.Guard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ops.ProtectionLapses.EndedArchive;
+import io.quorate.statemachine.shard.health.DiskSpace;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.Numbering;
@@ -88,6 +91,15 @@ record ModelPort(ModelWorld world, ModelCluster cluster, Network network) implem
                 .flatMap(name -> cluster.find(name).stream())
                 .map(ModelShard::status)
                 .toList());
+    }
+
+    @Override
+    public NodeSpaces spaces() {
+        return new NodeSpaces((address, request) -> {
+            DiskSpace disk = new DiskSpace(cluster.freeBytes.getAsLong(), 1 << 20);
+            long copyBytes = request.shard().value().contains("-") ? 0 : ModelCluster.COPY_BYTES;
+            return new NodeOps.Space(disk.spareBytes(), disk.receivableBytes(), copyBytes);
+        });
     }
 
     @Override

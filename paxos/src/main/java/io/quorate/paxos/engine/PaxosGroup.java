@@ -56,6 +56,7 @@ final class PaxosGroup implements ConsensusGroup {
     private final UUID id;
     private final String name;
     private final EngineParts engine;
+    private final CatchUpRoom room;
     private final Membership membership = new PaxosMembership(this::running);
 
     private volatile GroupListener listener;
@@ -75,6 +76,7 @@ final class PaxosGroup implements ConsensusGroup {
         this.id = shard.groupId();
         this.name = engine.self() + "/" + shard.shard();
         this.engine = engine;
+        this.room = new CatchUpRoom(engine.node().room());
     }
 
     /** Recovers the log and the application, and starts the replica. If this fails, the caller must {@link #close} the group. */
@@ -171,7 +173,7 @@ final class PaxosGroup implements ConsensusGroup {
         return closed;
     }
 
-    /** Returns a message unless its sender has forked, and without support for a candidate to which the {@link LogGuard} objects. */
+    /** Returns a message unless its sender has forked, and without support for a candidate to which the {@link LogGuard} objects. Fetched entries need room. */
     Optional<Message> screen(PeerId from, Message message) {
         LogGuard guard = listener.guard();
         if (message instanceof Message.Standing standing && standing.supports() && !guard.mayElect(engine.self())) {
@@ -180,7 +182,9 @@ final class PaxosGroup implements ConsensusGroup {
         boolean refused = guard.hasForked(from)
                 || message instanceof Message.Prepare && !guard.mayElect(from)
                 || message instanceof Message.Promise && !guard.mayElect(engine.self());
-        return refused ? Optional.empty() : Optional.of(message);
+        return refused
+                ? Optional.empty()
+                : Optional.of(message instanceof Message.Fetched page ? room.screen(page) : message);
     }
 
     Optional<ReplicaRunner> running() {
@@ -234,7 +238,9 @@ final class PaxosGroup implements ConsensusGroup {
 
     @Override
     public Optional<String> problem() {
-        return running.flatMap(ReplicaRunner::problem);
+        return running.flatMap(open -> room.problem(open.progress().committed())
+                .filter(why -> open.stopped().isEmpty())
+                .or(open::problem));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.wal.engine;
 
 import java.io.IOException;
+import java.util.Optional;
 
 /** Keeps a copy of another replica from filling the receiver's disk. Thread-safe. */
 @FunctionalInterface
@@ -15,4 +16,9 @@ public interface CopyRoom {
      * @throws IOException if that does not fit; the message gives both sizes
      */
     void require(long bytes) throws IOException;
+
+    /** Returns why a member that catches up must not add so many bytes to its log now. The text gives the space that is needed and free. */
+    default Optional<String> objectionToLog(long bytes) {
+        return Optional.empty();
+    }
 }

@@ -293,7 +293,8 @@ public final class QuorateNode implements AutoCloseable {
                 config.applications(),
                 new PreloadOperations(config.shipping()::openArchive),
                 shippers,
-                access);
+                access,
+                connector.shared());
         operations.expect(extras.modules());
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);

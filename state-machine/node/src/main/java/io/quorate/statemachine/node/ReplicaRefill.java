@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -115,6 +116,7 @@ final class ReplicaRefill {
     private void leave(ShardDescriptor shard, ShardMembers members, Peer self) throws IOException {
         ShardId name = shard.shard();
         List<NodeId> sound = soundVoters(members);
+        new DiskRoom(calls).requireForRefill(name, self, true);
         if (!sound.contains(calls.awaitLeader(name, calls.deadline()).node())) {
             changes.transferLeadership(name, sound.get(0));
         }
@@ -135,6 +137,8 @@ final class ReplicaRefill {
         RosterChanges roster = new RosterChanges(calls, shard, asFound(members), progress);
         if (refill) {
             soundVoters(members);
+            // A replica that still runs hands its writes over, and is then deleted.
+            new DiskRoom(calls).requireForRefill(shard.shard(), self, false);
             // A replica that is simply gone leaves no copy, and one from an earlier repair lacks its writes.
             boolean damaged = local.reasons().containsKey(shard.shard().value());
             local.begin(shard.shard());

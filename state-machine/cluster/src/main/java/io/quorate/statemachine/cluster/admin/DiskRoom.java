@@ -2,30 +2,30 @@ package io.quorate.statemachine.cluster.admin;
 
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.health.DiskSpace;
+import io.quorate.statemachine.shard.health.DiskSpace.Need;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
-import io.quorate.topology.plan.ReplacementCandidate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Checks that nodes have room for the replicas that they are to receive. A node that does not say how much it has counts as having enough,
- * because the receiver has the last word. An instance remembers what it has planned for each node. Blocking; owned by one thread.
+ * Applies the rule of {@link DiskSpace} to the nodes that are to receive replicas. A node that does not say how much it has counts as having
+ * enough, because the receiver has the last word. An instance remembers what it has planned for each node. Blocking; owned by one thread.
  */
 public final class DiskRoom {
-    private static final Logger log = LoggerFactory.getLogger(DiskRoom.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final ClusterCalls calls;
+    private final NodeSpaces spaces;
     /** As first reported, before any planned replica arrived. */
-    private final Map<NodeId, Optional<Long>> spareBytes = new HashMap<>();
+    private final Map<NodeId, Optional<DiskSpace>> disks = new HashMap<>();
 
     private final Map<NodeId, Long> plannedBytes = new HashMap<>();
     private final Map<ShardId, Long> copyBytes = new HashMap<>();
@@ -33,6 +33,12 @@ public final class DiskRoom {
     /** Begins with nothing planned. */
     public DiskRoom(ClusterCalls calls) {
         this.calls = calls;
+        this.spaces = new NodeSpaces((address, request) -> calls.call(address, NodeOps.SPACE, request, TIMEOUT));
+    }
+
+    /** Returns the source of this instance's answers. */
+    public NodeSpaces spaces() {
+        return spaces;
     }
 
     /** Returns why a node must not be chosen for a replica in its role. Every node may be chosen for the metadata, which is small and vital. */
@@ -42,11 +48,9 @@ public final class DiskRoom {
         }
         NodeId node = target.id().node();
         long incoming = plannedBytes.getOrDefault(node, 0L) + copyBytes(shard);
-        return spareBytes
-                .computeIfAbsent(node, unasked -> ask(shard, target.address()).map(NodeOps.Space::spareBytes))
-                .filter(spare -> !ReplacementCandidate.hasRoom(spare, incoming))
-                .map(spare -> "the disk of " + node + " has " + mebibytes(spare) + " to spare, but needs twice the "
-                        + mebibytes(incoming) + " that it would receive");
+        return disks.computeIfAbsent(
+                        node, unasked -> spaces.of(target.address(), shard).map(NodeOps.Space::disk))
+                .flatMap(disk -> disk.objection(node.value(), Need.GROWTH, incoming, "twice what it would receive"));
     }
 
     /** Counts a replica against the room of the node that was chosen for it. */
@@ -62,39 +66,44 @@ public final class DiskRoom {
      * @throws AdminException {@code DISK_FULL} if it does not
      */
     public void requireForCopy(ShardId shard, Peer target) {
-        Optional<NodeOps.Space> space = target.role().holdsData() ? ask(shard, target.address()) : Optional.empty();
-        if (space.isPresent()
-                && copyBytes(shard) - space.get().copyBytes() > space.get().receivableBytes()) {
-            throw new AdminException(
-                    AdminError.DISK_FULL,
-                    "the disk of " + target.id().node() + " has room for "
-                            + mebibytes(space.get().receivableBytes())
-                            + ", but shard " + shard + " has " + mebibytes(copyBytes(shard))
-                            + "; free some space, or choose another node");
+        require(shard, target, false, "choose another node");
+    }
+
+    /**
+     * Checks that the copy for a repair fits.
+     *
+     * @param keepsFiles whether the files of the present replica stay on the disk
+     * @throws AdminException {@code DISK_FULL} if it does not
+     */
+    public void requireForRefill(ShardId shard, Peer target, boolean keepsFiles) {
+        require(shard, target, keepsFiles, "move the replica with 'quorate peers add' and 'quorate peers remove'");
+    }
+
+    private void require(ShardId shard, Peer target, boolean keepsFiles, String alternative) {
+        Optional<String> objection = Optional.of(target)
+                .filter(member -> member.role().holdsData())
+                .flatMap(member -> spaces.of(member.address(), shard))
+                .flatMap(space -> space.disk()
+                        .objection(
+                                target.id().node().value(),
+                                Need.COPY,
+                                copyBytes(shard) - (keepsFiles ? 0 : space.copyBytes()),
+                                "a copy of shard " + shard));
+        if (objection.isPresent()) {
+            throw refusal(objection.get(), alternative);
         }
     }
 
+    /** Returns the failure for an objection of the rule, with what an operator can do instead of freeing space. */
+    public static AdminException refusal(String objection, String alternative) {
+        return new AdminException(AdminError.DISK_FULL, objection + "; free some space, or " + alternative);
+    }
+
+    /** Returns the size of a copy of a shard, as its leader first reported it; 0 if that does not say. */
     private long copyBytes(ShardId shard) {
-        return copyBytes.computeIfAbsent(shard, unasked -> ask(
-                        shard,
-                        calls.awaitLeaderOrMaster(shard, calls.deadline()).address())
+        return copyBytes.computeIfAbsent(shard, unasked -> spaces.of(
+                        calls.awaitLeaderOrMaster(shard, calls.deadline()).address(), shard)
                 .map(NodeOps.Space::copyBytes)
                 .orElse(0L));
-    }
-
-    private Optional<NodeOps.Space> ask(ShardId shard, String address) {
-        try {
-            return Optional.of(calls.call(address, NodeOps.SPACE, new NodeOps.SpaceFor(shard), TIMEOUT));
-        } catch (AdminException e) {
-            if (Thread.currentThread().isInterrupted()) {
-                throw e;
-            }
-            log.debug("{} does not report its space: {}", address, e.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    private static String mebibytes(long bytes) {
-        return (Math.max(0, bytes) >> 20) + " MiB";
     }
 }

@@ -13,6 +13,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.HandOverPlan;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
@@ -26,6 +27,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,10 +47,16 @@ public final class ClusterOperations {
     private final ClusterFacts facts;
     private final ShardCensus census;
     private final ApplicationCatalog applications;
+    private final NodeSpaces spaces;
 
     /** @param applications what this node offers; the others of its cluster are taken to offer the same */
     public ClusterOperations(
-            MetadataShard metadata, ApplicationCatalog applications, ClusterFacts facts, ShardCensus census) {
+            MetadataShard metadata,
+            ApplicationCatalog applications,
+            ClusterFacts facts,
+            ShardCensus census,
+            NodeSpaces spaces) {
+        this.spaces = spaces;
         this.census = census;
         this.facts = facts;
         this.applications = applications;
@@ -104,8 +112,8 @@ public final class ClusterOperations {
         Generation generation = facts.nextGeneration(
                 shard, known.map(record -> record.descriptor().generation()), metadata.generation());
         ShardDescriptor descriptor = DescriptorJson.parse(() -> new ShardDescriptor(
-                cluster, shard, generation, application, applyVersion, standby, members(shard, request), consensus));
-        metadata.checkRoomFor(descriptor.peers());
+                cluster, shard, generation, application, applyVersion, standby, members(request), consensus));
+        new RoomForShard(spaces, request).require(descriptor.peers());
         ShardRecord empty = new ShardRecord(descriptor, ShardRecord.State.CREATING, Set.of());
         ShardRecord record = request.preloaded() ? empty.on(ShardRecord.AWAITED) : empty;
         if (!request.dryRun()) {
@@ -165,7 +173,7 @@ public final class ClusterOperations {
         return known;
     }
 
-    private List<Peer> members(ShardId shard, ShardOps.Create request) {
+    private List<Peer> members(ShardOps.Create request) {
         Map<NodeId, NodeRecord> known = nodes.registered();
         List<NodeId> wanted = new ArrayList<>(request.nodes());
         if (wanted.isEmpty()) {
@@ -176,8 +184,7 @@ public final class ClusterOperations {
                         replicas + " replicas are wanted, and the cluster has " + known.size()
                                 + (known.size() == 1 ? " node" : " nodes") + "; add nodes, or ask for fewer replicas");
             }
-            wanted.addAll(
-                    placement(known).choose(shard, FailoverRecord.placeable(metadata, known, replicas), replicas));
+            wanted.addAll(place(request, known, replicas));
         }
         List<Peer> peers = new ArrayList<>();
         for (NodeId name : wanted) {
@@ -194,8 +201,16 @@ public final class ClusterOperations {
         return peers;
     }
 
-    private Placement placement(Map<NodeId, NodeRecord> known) {
-        return census.placement(metadata, node -> known.get(node).zone());
+    private List<NodeId> place(ShardOps.Create request, Map<NodeId, NodeRecord> known, int replicas) {
+        Placement placement = census.placement(metadata, node -> known.get(node).zone());
+        List<Peer> all =
+                known.values().stream().map(node -> node.as(Role.VOTER)).toList();
+        return new RoomForShard(spaces, request).choose(all, left -> {
+            Map<NodeId, NodeRecord> candidates = new HashMap<>(known);
+            candidates.keySet().retainAll(left);
+            return placement.choose(
+                    request.shard(), FailoverRecord.placeable(metadata, candidates, replicas), replicas);
+        });
     }
 
     /** Removes a shard and its data. Repeating it is a no-op. */

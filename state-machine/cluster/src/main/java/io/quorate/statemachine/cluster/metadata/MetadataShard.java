@@ -14,16 +14,13 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.Generation;
-import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
-import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.ReadConsistency;
-import io.quorate.wal.log.ReplicaProblem;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.time.Duration;
@@ -109,17 +106,6 @@ public final class MetadataShard {
                                 ShardRecord.read(own).descriptor().generation().equals(generation()))
                         .isEmpty()) {
             throw new AdminException("BEHIND", "the metadata may lack shards until 'quorate recover' has finished");
-        }
-    }
-
-    /** @throws AdminException {@code DISK_FULL} if this node is among the members of a new shard, and below its disk reserve */
-    public void checkRoomFor(List<Peer> members) {
-        LogStatus status = shard.status();
-        Optional<String> full = status.problem()
-                .filter(problem -> problem.kind() == ReplicaProblem.Kind.DISK_FULL)
-                .map(ReplicaProblem::text);
-        if (full.isPresent() && members.stream().map(Peer::id).anyMatch(status.self()::equals)) {
-            throw new AdminException("DISK_FULL", full.get());
         }
     }
 

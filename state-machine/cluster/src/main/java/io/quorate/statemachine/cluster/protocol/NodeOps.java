@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.protocol.AdminJson.OrEmpty;
 import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.statemachine.shard.health.DiskSpace;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
@@ -78,7 +79,11 @@ public final class NodeOps {
      * @param receivableBytes the size of the largest copy that it accepts
      * @param copyBytes the size of a copy of its replica; 0 if it has none
      */
-    public record Space(long spareBytes, long receivableBytes, long copyBytes) {}
+    public record Space(long spareBytes, long receivableBytes, long copyBytes) {
+        public DiskSpace disk() {
+            return DiskSpace.ofReported(spareBytes, receivableBytes);
+        }
+    }
 
     public record Join(ClusterId cluster) {}
 

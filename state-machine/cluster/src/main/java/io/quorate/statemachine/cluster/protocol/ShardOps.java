@@ -66,6 +66,7 @@ public final class ShardOps {
 
     public record Shards(List<ShardRecord> shards) {}
 
+    /** @param sizeBytes what each member is expected to load; a leader of release 0.5 or earlier ignores it */
     public record Create(
             ShardId shard,
             String application,
@@ -76,7 +77,8 @@ public final class ShardOps {
             @JsonUnwrapped Consensus engine,
             @IfSet boolean dryRun,
             @IfSet boolean initial,
-            Optional<Split> halfOf) {
+            Optional<Split> halfOf,
+            @IfSet long sizeBytes) {
 
         @SuppressWarnings("checkstyle:ParameterNumber")
         public Create(
@@ -89,7 +91,7 @@ public final class ShardOps {
                 Consensus engine,
                 boolean dryRun,
                 boolean initial) {
-            this(shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, Optional.empty());
+            this(shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, Optional.empty(), 0);
         }
 
         @SuppressWarnings("checkstyle:ParameterNumber")
@@ -130,13 +132,20 @@ public final class ShardOps {
         }
 
         public Create on(List<NodeId> chosen, boolean dry) {
-            return new Create(shard, application, standby, replicas, chosen, preloaded, engine, dry, initial, halfOf);
+            return new Create(
+                    shard, application, standby, replicas, chosen, preloaded, engine, dry, initial, halfOf, sizeBytes);
+        }
+
+        public Create loading(long bytes) {
+            return new Create(
+                    shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, halfOf, bytes);
         }
 
         /** Returns a request that fails with {@code CHANGED} once this split has ended or is being aborted. */
         public Create asHalfOf(HandOverPlan plan) {
             Optional<Split> split = Optional.of(new Split(plan.shard(), plan.id()));
-            return new Create(shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, split);
+            return new Create(
+                    shard, application, standby, replicas, nodes, preloaded, engine, dryRun, initial, split, sizeBytes);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.cluster.status;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.topology.ShardId;
 import java.util.Optional;
@@ -10,11 +11,20 @@ import java.util.Optional;
  * @param shard limits the reply to this shard and the metadata shard, and to the addresses of further nodes
  * @param brief asks for the form for callers that poll. It has no descriptors, but the leaders' slots, and the metadata if that is newer
  *     than this revision. Nodes of 0.1 answer with the full form
+ * @param knowsRoom whether the caller knows the notice {@code no_room_for_copy}. One of release 0.5 would take it for a warning
  */
-public record StatusRequest(Optional<ShardId> shard, Optional<MetadataCopy.Revision> brief) {
+public record StatusRequest(
+        Optional<ShardId> shard,
+        Optional<MetadataCopy.Revision> brief,
+        @IfSet boolean knowsRoom) {
     public static final AdminOperation<StatusRequest, NodeStatus> STATUS =
             AdminOperation.read("status", StatusRequest.class, NodeStatus.class, AdminOperation.Access.STATUS);
     public static final StatusRequest ALL = new StatusRequest(Optional.empty(), Optional.empty());
+
+    /** Creates a request of this release. Only the status of all shards has findings. */
+    public StatusRequest(Optional<ShardId> shard, Optional<MetadataCopy.Revision> brief) {
+        this(shard, brief, shard.isEmpty());
+    }
 
     public static StatusRequest of(ShardId shard) {
         return new StatusRequest(Optional.of(shard), Optional.empty());

@@ -83,6 +83,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         OPERATION_RUNNING(Severity.WARNING, "If it lasts, run 'quorate operations list'."),
         SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
         SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
+        NO_ROOM_FOR_COPY(Severity.NOTICE, "Free space or enlarge the disk, or move the replica to another node."),
         BACKUP_RETAINED(Severity.NOTICE, "Restore what you need, then run 'quorate backup delete'."),
         IDEMPOTENCY_KEYS_EVICTED(Severity.NOTICE, "Retry sooner than that, send fewer keys, or split the shard."),
         TIME_AHEAD(Severity.NOTICE, "Correct the nodes' clocks. The shard's time never goes back."),

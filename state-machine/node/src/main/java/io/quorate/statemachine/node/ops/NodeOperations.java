@@ -37,6 +37,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminBinding;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
 import io.quorate.statemachine.cluster.rpc.AdminRecipient;
 import io.quorate.statemachine.cluster.rpc.AdminSender;
@@ -53,7 +54,6 @@ import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.AdminHandler;
-import io.quorate.statemachine.shard.lifecycle.HostSpace;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.statemachine.store.StateDigest;
@@ -120,14 +120,17 @@ public final class NodeOperations implements AdminHandler {
     private final ShardCensus census = new ShardCensus();
     private final Map<String, Served> served = new ConcurrentHashMap<>();
     private final StatusOperation status;
+    private final RoomOperations room;
 
     public NodeOperations(
             LocalNode node,
             ApplicationCatalog applications,
             PreloadOperations preloads,
             StandbyShippers shippers,
-            AccessControl access) {
+            AccessControl access,
+            AdminClient nodes) {
         this.node = node;
+        this.room = new RoomOperations(node, this::shards, nodes);
         this.access = access;
 
         this.authority = new AuthorityOperations(node);
@@ -185,10 +188,7 @@ public final class NodeOperations implements AdminHandler {
     }
 
     private void serveReplicas(PreloadOperations preloads) {
-        serve(NodeOps.SPACE, request -> {
-            HostSpace space = shards().space();
-            return new NodeOps.Space(space.spareBytes(), space.receivableBytes(), space.copyBytes(request.shard()));
-        });
+        serve(NodeOps.SPACE, room::space);
         serve(ShardOps.CHECK_ENGINE, this::checkEngine);
         serve(ShardOps.OPEN, this::openShard);
         serve(ShardOps.LEAD, this::leadShard);
@@ -233,7 +233,8 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
         onShard(
                 LogOps.CHANGE_SLOT,
-                (shard, request, timeout) -> SlotOperations.change(shard, request, timeout, node.lineage(), shippers));
+                (shard, request, timeout) ->
+                        SlotOperations.change(shard, request, timeout, node.lineage(), shippers, room));
         onShard(LogOps.OBJECTS, ObjectOperations::list);
         onShard(
                 LogOps.CHANGE_OBJECT,
@@ -477,7 +478,7 @@ public final class NodeOperations implements AdminHandler {
 
     private ClusterOperations cluster() {
         return new ClusterOperations(
-                metadata(), applications, shards().authority().facts(), census);
+                metadata(), applications, shards().authority().facts(), census, room.spaces());
     }
 
     private NodeRegistry nodes() {

@@ -77,7 +77,8 @@ public final class SlotOperations {
             LogOps.SlotChange request,
             Duration timeout,
             Optional<LineageKeeper> lineage,
-            StandbyShippers shippers) {
+            StandbyShippers shippers,
+            RoomOperations room) {
         VersionOperations.checkLeads(shard);
         SlotCommand command = DescriptorJson.parse(() -> new SlotCommand(
                 Operation.valueOf(request.operation().toUpperCase(Locale.ROOT)),
@@ -91,6 +92,7 @@ public final class SlotOperations {
         } catch (PlaceRefusedException e) {
             throw new AdminException("REFUSED", e.getMessage(), e);
         }
+        room.requireForStandby(shard, command);
         boolean givenUp = command.operation() == Operation.DROP
                 && lineage.filter(keeper -> keeper.giveUp(shard, command.slot()))
                         .isPresent();

@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -75,9 +76,13 @@ final class StatusOperation {
         return () -> sources.remove(source);
     }
 
-    private List<ReportedFinding> findings() {
-        return sources.stream()
-                .flatMap(source -> source.get().stream())
+    private List<ReportedFinding> findings(StatusRequest request) {
+        Stream<ClusterFinding> room = node
+                .host()
+                .filter(host -> request.knowsRoom())
+                .flatMap(host -> RoomFindings.of(node.identity().node(), host))
+                .stream();
+        return Stream.concat(sources.stream().flatMap(source -> source.get().stream()), room)
                 .map(ClusterFinding::toReport)
                 .toList();
     }
@@ -126,7 +131,7 @@ final class StatusOperation {
                 request.brief().flatMap(brief -> usage.get()),
                 Optional.of(BuildInfo.CURRENT.release()),
                 Optional.of(BuildInfo.CURRENT.commit()),
-                all ? findings() : List.of());
+                all ? findings(request) : List.of());
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */

@@ -10,6 +10,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -133,7 +134,8 @@ class NodeRegistryTest {
                         metadata,
                         ApplicationCatalog.of(List.of(KvApplication::new)),
                         ClusterFacts.NONE,
-                        new ShardCensus())
+                        new ShardCensus(),
+                        new NodeSpaces((address, request) -> new NodeOps.Space(1 << 30, 1 << 30, 0)))
                 .createShard(wanted)
                 .record()
                 .descriptor();

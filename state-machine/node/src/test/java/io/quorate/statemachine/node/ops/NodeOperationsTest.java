@@ -10,6 +10,7 @@ import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
@@ -43,6 +44,7 @@ class NodeOperationsTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private NodeDirectory data;
     private NodeOperations operations;
+    private final AdminClient nodes = new AdminClient(Optional.empty());
 
     @BeforeEach
     void open() throws Exception {
@@ -52,7 +54,8 @@ class NodeOperationsTest {
                 ApplicationCatalog.of(List.of(KvApplication::new)),
                 new PreloadOperations(ShippingConfig.NONE.archives()),
                 new StandbyShippers(Optional.empty(), ShippingConfig.NONE, new SecureRandom(), new ThreadOwner()),
-                new AccessControl(new NodeId("n1"), Optional.empty()));
+                new AccessControl(new NodeId("n1"), Optional.empty()),
+                nodes);
         lines.start();
         audit.setLevel(Level.INFO);
         audit.addAppender(lines);
@@ -60,6 +63,7 @@ class NodeOperationsTest {
 
     @AfterEach
     void close() throws Exception {
+        nodes.close();
         audit.detachAppender(lines);
         audit.setLevel(before);
         data.close();

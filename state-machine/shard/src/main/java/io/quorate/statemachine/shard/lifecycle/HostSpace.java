@@ -7,8 +7,10 @@ import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.apply.StoreUpkeep;
 import io.quorate.statemachine.shard.health.DiskGuard;
+import io.quorate.statemachine.shard.health.DiskSpace;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.topology.PeerId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import java.nio.file.Path;
@@ -36,6 +38,11 @@ public final class HostSpace {
     /** The checkpoints that wait for a compaction, each with the condition that ends its wait early. */
     private final Map<CompletableFuture<Void>, BooleanSupplier> postponed = new ConcurrentHashMap<>();
 
+    /** The results of the last {@link #copySizes}, by group. */
+    private volatile Map<UUID, Measured> measured = Map.of();
+
+    private record Measured(long checkpointIndex, long sizeBytes) {}
+
     /** Only the thread that calls {@link #release} uses it. */
     private CompletableFuture<Lsn> early = CompletableFuture.completedFuture(Lsn.ZERO);
 
@@ -45,6 +52,12 @@ public final class HostSpace {
         this.directory = directory;
         this.disk = disk;
         this.served = served;
+    }
+
+    /** Looks at the disk, and returns its space. */
+    public DiskSpace measure() {
+        disk.look();
+        return disk.space();
     }
 
     /** As {@link DiskGuard#spareBytes}. */
@@ -69,6 +82,30 @@ public final class HostSpace {
                 .map(replica -> replica.driver().state())
                 .map(state -> state.checkpoints().newestBytes() + state.bytesSinceCheckpoint())
                 .orElse(0L);
+    }
+
+    /** Returns the {@link #copyBytes} of all replicas but witnesses. Every status asks, so a log's checkpoint is measured only once. */
+    public Map<ShardId, Long> copySizes() {
+        Map<ShardId, Long> sizes = new HashMap<>();
+        Map<UUID, Measured> current = new HashMap<>();
+        for (ServedReplicas.Served hosted : served.all()) {
+            AppliedState state = hosted.driver().state();
+            if (!state.isWitness()) {
+                ShardDescriptor shard = hosted.shard().descriptor();
+                long index = state.checkpointIndex();
+                Measured checkpoint = Optional.ofNullable(measured.get(shard.groupId()))
+                        .filter(known -> known.checkpointIndex() == index)
+                        .orElseGet(() -> new Measured(index, state.checkpoints().newestBytes()));
+                current.put(shard.groupId(), checkpoint);
+                sizes.put(shard.shard(), checkpoint.sizeBytes() + state.bytesSinceCheckpoint());
+            }
+        }
+        measured = current;
+        for (MultiMasterReplica replica : served.multiMaster()) {
+            ShardId shard = replica.descriptor().shard();
+            sizes.put(shard, copyBytes(shard));
+        }
+        return sizes;
     }
 
     /** Returns the size of each replica's newest checkpoint, by the name of its shard. */

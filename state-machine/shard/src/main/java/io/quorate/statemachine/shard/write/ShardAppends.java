@@ -323,7 +323,20 @@ public final class ShardAppends {
         if (node.disk().isFull() && !new ReserveUse(shard).admits(records)) {
             return Optional.of(new Rejected(RejectReason.DISK_FULL, node.disk().message()));
         }
-        return shard.health().problem().map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem));
+        return shard.health()
+                .problem()
+                .map(problem -> new Rejected(RejectReason.UNAVAILABLE, problem))
+                .or(() -> noRoomForState(records));
+    }
+
+    /** The copy of a primary's state stops before the node's other shards would refuse writes. */
+    private Optional<Rejected> noRoomForState(List<LogRecord> records) {
+        if (records.size() != 1 || records.get(0).kind() != EntryKind.STATE) {
+            return Optional.empty();
+        }
+        return node.disk()
+                .objectionToLog(records.get(0).length())
+                .map(why -> new Rejected(RejectReason.DISK_FULL, why + "; free some space, and the copy begins again"));
     }
 
     private String notLeader() {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * Looks at the free space of the data directory, so that appends are refused before Ratis meets a full disk (which would close
@@ -53,18 +54,25 @@ public final class DiskGuard implements CopyRoom {
         return !full && usableBytes >= bytes;
     }
 
-    /** Returns the free space beyond twice the reserve, which is negative on a disk that is full or nearly so. */
-    public long spareBytes() {
-        return usableBytes - 2 * reserveBytes;
+    /** Returns the space as of the last {@link #look}. */
+    public DiskSpace space() {
+        return new DiskSpace(usableBytes, reserveBytes);
     }
 
-    /**
-     * Returns the size of the largest copy that the node accepts. A large one must leave the reserve. A small one may take half of what is
-     * left of it, so that a lagging replica on a full disk can still get the checkpoint that follows deletions.
-     */
+    /** As {@link DiskSpace#spareBytes}. */
+    public long spareBytes() {
+        return space().spareBytes();
+    }
+
+    /** As {@link DiskSpace#receivableBytes}. */
     public long receivableBytes() {
-        long usable = usableBytes;
-        return Math.max(usable - reserveBytes, Math.min(usable, reserveBytes) / 2);
+        return space().receivableBytes();
+    }
+
+    @Override
+    public Optional<String> objectionToLog(long bytes) {
+        look();
+        return space().objection(directory.toString(), DiskSpace.Need.LOG, bytes, "more log");
     }
 
     @Override

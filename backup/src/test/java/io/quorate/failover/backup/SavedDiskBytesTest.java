@@ -1,0 +1,29 @@
+package io.quorate.failover.backup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.failover.backup.BackupManifest.SavedState;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class SavedDiskBytesTest {
+    private static final String OF_RELEASE_05 = "{\"path\":\"p\",\"identity\":\"i\",\"sizeBytes\":900}";
+
+    private static SavedState read(String json) throws IOException {
+        return AdminJson.read(new ObjectMapper().readTree(json), SavedState.class);
+    }
+
+    @Test
+    void theSizeOfRowsAloneRefusesNoRestoreBecauseTheyMayCompress() throws IOException {
+        assertThat(read(OF_RELEASE_05).diskBytes()).isZero();
+    }
+
+    @Test
+    void aBackupRecordsTheSmallerOfItsRowsAndItsReplica() throws IOException {
+        assertThat(AdminJson.write(read(OF_RELEASE_05).ofReplica(300)).toString())
+                .isEqualTo("{\"path\":\"p\",\"identity\":\"i\",\"sizeBytes\":900,\"diskBytes\":300}");
+        assertThat(read(OF_RELEASE_05).ofReplica(2000).diskBytes()).isEqualTo(900);
+    }
+}
