@@ -24,6 +24,9 @@ class PaxosShardsTest {
     class Checkpoints extends SnapshotInstallTest {}
 
     @Nested
+    class Absences extends AbsentMemberTest {}
+
+    @Nested
     class Transfers extends TransferTest {}
 
     @Nested

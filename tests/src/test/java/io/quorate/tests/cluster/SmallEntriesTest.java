@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.raft.compat.LogCache;
 import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Field;
@@ -27,6 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 @RaftOnly("measures Ratis' log")
 class SmallEntriesTest {
     private static final long MAX_ENTRIES = 600;
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     @Test
     void theLogStaysWithinItsBudgetAndLosesNothing(@TempDir Path directory) throws ReflectiveOperationException {
@@ -52,6 +57,48 @@ class SmallEntriesTest {
             cluster.start("n1");
             assertThat(append(cluster.leader(shard), 1)).isEqualTo(last + 1);
         }
+    }
+
+    @Test
+    void aWitnessKeepsWhatAnAbsentVoterLacksAndWarnsOfItsHeap(@TempDir Path directory)
+            throws ReflectiveOperationException {
+        try (InProcessCluster cluster =
+                new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
+            ShardDescriptor shard = cluster.found(2, "s1", Ledger.NAME);
+            HostedShard witness = addWitness(cluster, shard);
+            shrink(read(read(read(witness, "group"), "resources"), "caches"));
+            HostedShard leader = cluster.leader(shard);
+            String away = leader.status().self().node().value().equals("n1") ? "n2" : "n1";
+            cluster.stop(away);
+            long lacked = leader.status().committedIndex() + 1;
+
+            StripedCluster.patiently("the witness warns").until(() -> {
+                append(leader, 200);
+                return witness.status().health().isPresent();
+            });
+            assertThat(witness.status().health().orElseThrow()).contains("this witness keeps", "heap");
+            assertThat(Replicas.firstLoggedIndex(cluster, "n3", shard)).isLessThanOrEqualTo(lacked);
+
+            cluster.start(away);
+            StripedCluster.patiently("the warning ends").until(() -> {
+                witness.checkpoint(TIMEOUT).join();
+                return witness.status().health().isEmpty();
+            });
+        }
+    }
+
+    private static HostedShard addWitness(InProcessCluster cluster, ShardDescriptor shard) {
+        Peer witness = cluster.define("n3").withRole(Role.WITNESS);
+        cluster.start("n3");
+        cluster.open("n3", shard.forJoining(witness));
+        LogVersions versions = new LogVersions(VersionSupport.WITNESS, 1);
+        StripedCluster.patiently("the level is raised")
+                .until(() -> cluster.leader(shard).raiseVersions(versions, TIMEOUT).join() instanceof Committed);
+        StripedCluster.patiently("the witness is added").ignoreExceptions().until(() -> {
+            cluster.leader(shard).membership().put(witness, TIMEOUT).join();
+            return cluster.shard("n3", shard).status().peers().contains(witness);
+        });
+        return cluster.shard("n3", shard);
     }
 
     /** No JVM runs with a heap that is small enough for a short test. */

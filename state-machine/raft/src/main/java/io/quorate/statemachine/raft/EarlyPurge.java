@@ -1,15 +1,21 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.LogCache;
+import io.quorate.statemachine.raft.replication.RaftContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
+import io.quorate.statemachine.shard.health.LogDemand;
 import io.quorate.wal.engine.ConsensusGroup;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.server.RaftConfiguration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,14 +38,56 @@ final class EarlyPurge {
         this.threads = threads;
     }
 
+    private static LogDemand demand(LogCache cache) {
+        RaftContext.Source machine = (RaftContext.Source) cache.division().getStateMachine();
+        return machine.context().health().logDemand();
+    }
+
+    /** Returns the index that every member has committed; -1 while that of one is unknown. */
+    private static long slowest(LogCache cache) {
+        Collection<CommitInfoProto> known = cache.division().getCommitInfos();
+        RaftConfiguration members = cache.division().getRaftConf();
+        int observers = members.getAllPeers(RaftPeerRole.LISTENER).size();
+        return known.size() < members.getAllPeers(RaftPeerRole.FOLLOWER).size() + observers
+                ? -1
+                : known.stream()
+                        .mapToLong(CommitInfoProto::getCommitIndex)
+                        .min()
+                        .orElse(-1);
+    }
+
+    /** Returns how many entries of the log an absent or lagging member can use. Never blocks. */
+    long lackedEntries(LogCache cache) {
+        long applied = state.appliedIndex().value();
+        long neededAfter = Math.min(applied, demand(cache).neededAfter(slowest(cache)));
+        return Math.min(cache.entries(), applied - neededAfter);
+    }
+
+    /** Ratis ignores a compaction if nothing was applied since its newest checkpoint. This purges the log instead. Never blocks. */
+    void repeatSkippedCompaction(LogCache cache) {
+        if (demand(cache).takeSkippedCompaction()) {
+            Runnable purge = () -> {
+                cache.purge(demand(cache).purgeable(slowest(cache)));
+                state.lsnIndex().forgetUpTo(group.progress().first() - 1);
+            };
+            CompletableFuture.runAsync(purge, threads).exceptionally(failure -> {
+                log.warn("[{}] cannot purge the log", state.descriptor().shard(), failure);
+                return null;
+            });
+        }
+    }
+
     /**
      * Begins a purge, unless one is running or has failed lately. Never blocks.
      *
+     * @param forAbsent how many of the last applied entries must stay for absent members, in addition to {@code keptEntries}
      * @param keepForTransfers whether the entries after a checkpoint that another member receives must stay
      */
-    void begin(LogCache cache, long keptEntries, boolean keepForTransfers) {
+    void begin(LogCache cache, long keptEntries, long forAbsent, boolean keepForTransfers) {
         long limit = keepForTransfers ? state.checkpoints().oldestSentIndex().orElse(Long.MAX_VALUE) : Long.MAX_VALUE;
-        long index = cache.purgeIndex(keptEntries, limit);
+        limit = Math.min(limit, state.appliedIndex().value() - forAbsent);
+        limit = Math.min(limit, demand(cache).configuredAfter(slowest(cache)));
+        long index = cache.purgeIndex(keptEntries + forAbsent, limit);
         if (index < 0 || !busy.compareAndSet(false, true)) {
             return;
         }
@@ -76,6 +124,9 @@ final class EarlyPurge {
                     }
                     long purged = group.progress().first() - 1;
                     state.lsnIndex().forgetUpTo(purged);
+                    if (purged < index) {
+                        demand(cache).purgeRefused(index);
+                    }
                     return purged >= index;
                 },
                 threads);

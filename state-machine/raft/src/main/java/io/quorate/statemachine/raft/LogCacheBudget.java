@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.LogCache;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -16,12 +17,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the logs of all groups of a node within a quarter of the heap. Their indexes may take half of that, and their caches get the rest.
- * The largest are freed first. Thread-safe.
+ * The largest are freed first. The entries that absent members lack may take up to another quarter. Thread-safe.
  */
 final class LogCacheBudget {
     private static final Logger log = LoggerFactory.getLogger(LogCacheBudget.class);
 
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+
+    /** Purges are planned less often, because that reads the position of each member. */
+    private static final long PURGE_CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final long LEAST_SEGMENT_BYTES = 256 << 10;
 
@@ -37,6 +41,8 @@ final class LogCacheBudget {
 
     /** Only the thread that calls {@link #check} uses it. */
     private long checkedNanos = System.nanoTime();
+
+    private long purgesCheckedNanos = checkedNanos;
 
     /** @param threads may be blocked by a group whose disk hangs, one for each such group */
     LogCacheBudget(long heapBytes, Executor threads) {
@@ -74,9 +80,28 @@ final class LogCacheBudget {
             shed(held - budgetBytes * 3 / 4);
         }
         closeLongSegments(index.segmentEntries(lengths.length));
-        if (entries > index.maxEntries()) {
-            long kept = index.keptEntries(lengths);
-            purges.forEach((cache, purge) -> purge.begin(cache, kept, index.hasRoomForTransfers(entries)));
+        if (nowNanos - purgesCheckedNanos >= PURGE_CHECK_NANOS) {
+            purgesCheckedNanos = nowNanos;
+            purges.forEach((cache, purge) -> purge.repeatSkippedCompaction(cache));
+            if (entries > index.maxEntries()) {
+                purge(new ArrayList<>(purges.entrySet()), entries);
+            }
+        }
+    }
+
+    private void purge(List<Map.Entry<LogCache, EarlyPurge>> logs, long entries) {
+        long[] lacked = logs.stream()
+                .mapToLong(each -> each.getValue().lackedEntries(each.getKey()))
+                .toArray();
+        long[] forAbsent = index.keptForAbsent(entries, lacked);
+        long[] lengths = new long[logs.size()];
+        Arrays.setAll(lengths, i -> Math.max(0, logs.get(i).getKey().entries() - forAbsent[i]));
+        long kept = index.keptEntries(lengths);
+        for (int i = 0; i < lengths.length; i++) {
+            if (lengths[i] > kept) {
+                EarlyPurge purge = logs.get(i).getValue();
+                purge.begin(logs.get(i).getKey(), kept, forAbsent[i], index.hasRoomForTransfers(entries));
+            }
         }
     }
 

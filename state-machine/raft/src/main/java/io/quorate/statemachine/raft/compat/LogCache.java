@@ -58,6 +58,10 @@ public final class LogCache {
         this.configuredSegmentBytes = (long) SEGMENT_LIMIT.get(log);
     }
 
+    public RaftServer.Division division() {
+        return division;
+    }
+
     /** Returns true once the log has been closed. */
     public boolean isClosed() {
         return !log.isOpened();

@@ -39,6 +39,7 @@ final class HostTicks {
     private final SoleProcess alone;
     private final FactExchange facts;
     private final HostSpace space;
+    private final HostLogs logs;
     private final IdleTimeFile idleTimes;
     private final Runnable checks;
     private long tickDueNanos = System.nanoTime();
@@ -61,6 +62,7 @@ final class HostTicks {
         this.alone = alone;
         this.facts = facts;
         this.space = space;
+        this.logs = new HostLogs(lives.served(), disk, host.executors().workers());
         this.idleTimes = idleTimes;
         this.checks = checks;
     }
@@ -120,6 +122,7 @@ final class HostTicks {
         long now = System.nanoTime();
         lives.served().activity().check(now).forEach(idle -> checkpointIfDue(idle, now));
         space.release();
+        logs.check();
         if (closingStores.isDone()) {
             closingStores = CompletableFuture.runAsync(
                     host.idleStores()::closeUnused, host.executors().background());

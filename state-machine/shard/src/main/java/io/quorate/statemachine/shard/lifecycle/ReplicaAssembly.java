@@ -5,6 +5,7 @@ import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.apply.EntrySkips;
+import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.log.CommittedLog;
@@ -51,10 +52,13 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
         state.checkpoints().useChecks(stores);
         state.upkeep().useReaders(node.executors().prefetch());
         Duration interval = state.checkpointInterval().orElse(host.settings().checkpointInterval());
-        ReplicaDriver driver =
-                new ReplicaDriver(state, health, host.settings().kept().get());
+        KeptLog kept = host.settings().kept().get();
+        ReplicaDriver driver = new ReplicaDriver(state, health, kept);
         driver.runAs(host.settings().self().toString());
-        ShardReplica shard = new ShardReplica(driver, engine.apply(driver), committed, node);
+        ConsensusGroup consensus = engine.apply(driver);
+        LogKeeper keeper = new LogKeeper(driver, kept, consensus, node);
+        health.setLogDemand(keeper);
+        ShardReplica shard = new ShardReplica(driver, consensus, keeper, committed, node);
         driver.listen(shard);
         if (!descriptor.shard().equals(ShardId.METADATA)) { // The metadata must stay readable on a full disk.
             UnaryOperator<StateStore> manager = store ->
@@ -75,7 +79,8 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
                 shard,
                 driver,
                 new EntrySkips(driver, health, marks),
-                new CheckpointSchedule(interval, host.settings().checkpointBytes(), System.nanoTime()));
+                new CheckpointSchedule(interval, host.settings().checkpointBytes(), System.nanoTime()),
+                keeper);
     }
 
     CheckpointedStore multiMasterStore(ShardDescriptor shard) {

@@ -30,7 +30,12 @@ import java.util.stream.Stream;
 public final class ServedReplicas {
 
     /** A replica of a shard with a leader, and the parts that end with it. */
-    record Served(ShardReplica shard, ReplicaDriver driver, EntrySkips skips, CheckpointSchedule checkpoints) {}
+    record Served(
+            ShardReplica shard,
+            ReplicaDriver driver,
+            EntrySkips skips,
+            CheckpointSchedule checkpoints,
+            LogKeeper keeper) {}
 
     private final PeerId self;
     private final AdmittedGroups groups;

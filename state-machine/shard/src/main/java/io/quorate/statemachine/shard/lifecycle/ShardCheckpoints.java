@@ -21,9 +21,11 @@ final class ShardCheckpoints {
 
     private final ShardContext shard;
     private final ReplicaDriver machine;
+    private final LogKeeper keeper;
     private final BooleanSupplier shortOfSpace;
 
-    ShardCheckpoints(ShardContext shard, ReplicaDriver machine, BooleanSupplier shortOfSpace) {
+    ShardCheckpoints(ShardContext shard, ReplicaDriver machine, LogKeeper keeper, BooleanSupplier shortOfSpace) {
+        this.keeper = keeper;
         this.shortOfSpace = shortOfSpace;
         this.shard = shard;
         this.machine = machine;
@@ -34,10 +36,7 @@ final class ShardCheckpoints {
         return shard.group()
                 .prepareCheckpoint()
                 .thenApplyAsync(prepared -> makeNow(), shard.node().executors().background())
-                .thenCompose(position -> shard.group().compact(timeout).thenApply(nothing -> {
-                    shard.state().lsnIndex().forgetUpTo(shard.group().progress().first() - 1);
-                    return position.lsn();
-                }));
+                .thenCompose(position -> keeper.compact(timeout).thenApply(compacted -> position.lsn()));
     }
 
     private Position makeNow() {

@@ -98,7 +98,8 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final TimerFiring timers;
     private final KeyDropping dropping;
 
-    ShardReplica(ReplicaDriver driver, ConsensusGroup group, CommittedLog committed, NodeContext shared) {
+    ShardReplica(
+            ReplicaDriver driver, ConsensusGroup group, LogKeeper keeper, CommittedLog committed, NodeContext shared) {
         this.state = driver.state();
         this.descriptor = state.descriptor();
         this.shared = shared;
@@ -111,7 +112,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.appends = new ShardAppends(context, retention, this::readBarrier);
         PrimaryWatch primary = new PrimaryWatch(System::nanoTime, new SecureRandom());
         this.reads = new ShardReads(context, primary, appends.lease());
-        this.checkpoints = new ShardCheckpoints(context, driver, this::isShortOfSpace);
+        this.checkpoints = new ShardCheckpoints(context, driver, keeper, this::isShortOfSpace);
         this.committed = committed;
         this.system = new SystemAppends(state, appends);
         ColdEntries cold = new ColdEntries(

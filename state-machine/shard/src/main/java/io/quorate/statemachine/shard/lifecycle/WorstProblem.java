@@ -30,6 +30,7 @@ final class WorstProblem {
                 .or(() -> shard.state().facts().standing().problem().map(ReplicaProblem::failed))
                 .or(() -> shard.group().followerProblem().map(ReplicaProblem::warning))
                 .or(shard.health()::noticed)
+                .or(() -> shard.health().logDemand().problem().map(ReplicaProblem::warning))
                 .or(() -> timers.problem().map(ReplicaProblem::warning));
     }
 

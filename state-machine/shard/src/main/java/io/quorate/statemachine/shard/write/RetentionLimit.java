@@ -41,6 +41,11 @@ public final class RetentionLimit {
         this.retainedBytes = retainedBytes;
     }
 
+    /** Returns the size of the log that this replica retains for slots or as a witness. */
+    public long retainedBytes() {
+        return retainedBytes.getAsLong();
+    }
+
     /** Returns the size of the log that this replica retains if that is too much, and otherwise 0. */
     public long excessBytes() {
         long retained = retainedBytes.getAsLong();

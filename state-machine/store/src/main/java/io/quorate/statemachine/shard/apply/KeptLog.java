@@ -1,27 +1,34 @@
 package io.quorate.statemachine.shard.apply;
 
+import io.quorate.topology.Peer;
+import io.quorate.wal.engine.LogProgress;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /**
- * How much of a Raft log stays behind a checkpoint: some for readers of the log and for members that were away for a moment, and
- * more while a slower member still lacks it, but never without bound, neither in entries nor in bytes: whoever is behind by more
- * installs a snapshot. Counts from where the replica was opened.
+ * Decides how much of a Raft or Paxos log stays before a checkpoint. A window stays for readers, and eight times as much while a member
+ * lacks it. Beyond that, the log stays for an absent member as long as it is smaller than the state, which the member would otherwise
+ * receive. The node may {@linkplain #giveUp give up} all but the readers' window.
  *
  * <p>What follows a checkpoint that is on its way to another member stays, too, as long as that is no more than the checkpoint and what
  * a slower member gets: else, under load, the member would lack entries again when it has installed it, and install for ever. A member
  * that receives more slowly than the shard is written to would never catch up, whatever is kept.
  *
- * <p>Owned by the thread that applies.
+ * <p>Thread-safe.
  */
 public final class KeptLog {
     /** For a member that lacks it, so many times as much is kept. */
     private static final int FOR_SLOWER_MEMBER = 8;
 
     private static final int MARKS = 64;
+
+    /** The entries and bytes of the presets' windows. Any other window is an explicit setting. */
+    private static final Map<Long, Long> PRESETS = Map.of(10_000L, 64L << 20, 1000L, 4L << 20);
 
     /** @param bytes of all entries up to the index, since opening */
     private record Mark(long index, long bytes) {}
@@ -36,6 +43,9 @@ public final class KeptLog {
 
     private final long maxEntries;
     private final long maxBytes;
+    private final boolean explicit;
+    private final OptionalLong absenceBytes;
+    private final MemberPositions members = new MemberPositions();
     /** Oldest first; bounded, since they lie apart in bytes and only the last few of too old ones stay. */
     private final Deque<Mark> marks = new ArrayDeque<>();
 
@@ -47,16 +57,36 @@ public final class KeptLog {
     /** Never goes back, also not for a member that is new: Ratis would close the group. */
     private long purgeable = -1;
 
+    private LogSizes sizes = new LogSizes(-1);
+    private boolean measured;
+    private boolean leads;
+    private long stateBytes;
+    private long heldBytes;
+    private boolean givenUp;
+
+    /** The members' positions on which {@link #purgeable} rests; empty before the first decision. */
+    private List<Long> decidedFor = List.of();
+
     /**
      * @param maxEntries Raft entries kept for anybody, not negative
      * @param maxBytes of Raft entries kept for anybody, not negative
      */
     public KeptLog(long maxEntries, long maxBytes) {
+        this(maxEntries, maxBytes, OptionalLong.empty());
+    }
+
+    /**
+     * @param absenceBytes the most that stays for an absent member. By default that is the size of the state, but an explicit window
+     *     grows only eightfold
+     */
+    public KeptLog(long maxEntries, long maxBytes, OptionalLong absenceBytes) {
         if (maxEntries < 0 || maxBytes < 0) {
             throw new IllegalArgumentException("keeping " + maxEntries + " entries and " + maxBytes + " bytes");
         }
         this.maxEntries = maxEntries;
         this.maxBytes = maxBytes;
+        this.explicit = PRESETS.getOrDefault(maxEntries, -1L) != maxBytes;
+        this.absenceBytes = absenceBytes;
     }
 
     /** Everything up to a checkpoint may go. */
@@ -65,16 +95,21 @@ public final class KeptLog {
     }
 
     /** The replica begins anew, at the index of a checkpoint. */
-    void opened(long index) {
+    synchronized void opened(long index) {
         marks.clear();
         lastIndex = index;
         bytes = 0;
-        purgeable = index;
+        purgeable = -1;
         sentSince.clear();
+        sizes = new LogSizes(index);
+        measured = false;
+        heldBytes = 0;
+        decidedFor = List.of();
     }
 
     /** An entry was applied; indices rise. */
-    void applied(long index, long entryBytes) {
+    synchronized void applied(long index, long entryBytes) {
+        sizes.applied(index, entryBytes);
         lastIndex = index;
         bytes += entryBytes;
         if (marks.isEmpty() || bytes - marks.peekLast().bytes() >= maxBytes / MARKS) {
@@ -92,8 +127,88 @@ public final class KeptLog {
         return second;
     }
 
+    /** Returns how many entries stay from before the replica was opened. Only the engine knows their size. */
+    public synchronized long entriesBeforeOpening(LogProgress log) {
+        return purgeable < 0 ? sizes.entriesBeforeOpening(log) : 0;
+    }
+
+    /** Takes the size of those entries, as {@link LogSizes#measured} does. */
+    public synchronized void measured(LogProgress log, long logBytes, long sampledBytes) {
+        measured = true;
+        if (purgeable < 0) {
+            sizes.measured(log, logBytes, sampledBytes);
+            if (decidedFor.isEmpty() && keepsForAbsent() && !givenUp) {
+                heldBytes = earlierHeldBytes();
+            }
+        }
+    }
+
+    public synchronized boolean isMeasured() {
+        return measured;
+    }
+
     /**
-     * The index up to which the log may go; at or behind any that was returned before, and where the replica was opened.
+     * Takes the answers of the other members.
+     *
+     * @param answers the applied index of each; empty for one that is silent
+     * @param checkpointBytes the size of the newest checkpoint
+     */
+    public synchronized void surveyed(
+            Map<Peer, OptionalLong> answers, boolean isLeader, long firstIndex, long checkpointBytes) {
+        members.surveyed(answers, firstIndex);
+        leads = isLeader;
+        stateBytes = checkpointBytes;
+    }
+
+    public synchronized long stateBytes() {
+        return stateBytes;
+    }
+
+    /** Returns the size of the log that {@link #giveUp} would free. */
+    public synchronized long heldBytes() {
+        return heldBytes;
+    }
+
+    /** Returns true if log stays only for other members, or was given up and is still there. */
+    public synchronized boolean isHolding() {
+        return heldBytes > 0 || givenUp;
+    }
+
+    /** Lets the next compaction delete what stays only for members that are absent or lag. */
+    public synchronized void giveUp() {
+        givenUp = true;
+        heldBytes = 0;
+    }
+
+    /** Returns true if a compaction may delete more than the last one, even without a new checkpoint. */
+    public synchronized boolean isOutdated() {
+        return givenUp || !decidedFor.equals(positions());
+    }
+
+    private List<Long> positions() {
+        return List.of(members.slowest(), members.neededAfter());
+    }
+
+    /** As {@link io.quorate.statemachine.shard.health.LogDemand#neededAfter}. */
+    public synchronized long neededAfter(long slowest) {
+        if (!keepsForAbsent()) {
+            return Long.MAX_VALUE;
+        }
+        return members.isSurveyed() ? Math.max(slowest - 1, members.neededAfter()) : slowest - 1;
+    }
+
+    /** As {@link io.quorate.statemachine.shard.health.LogDemand#configuredAfter}. */
+    public synchronized long configuredAfter(long slowest) {
+        return explicit ? Math.max(Math.min(slowest, behind(1)), behind(FOR_SLOWER_MEMBER)) : Long.MAX_VALUE;
+    }
+
+    private boolean keepsForAbsent() {
+        return absenceBytes.isPresent() ? absenceBytes.getAsLong() > 0 : !explicit;
+    }
+
+    /**
+     * Returns the index up to which the log may go. It never falls, and is -1 while the log from before the opening must stay, because
+     * Ratis accepts no index before the checkpoint that it started from.
      *
      * @param checkpoint index that is durable in a checkpoint
      * @param slowest index up to which every member has the log, as far as is known; -1 if nothing is
@@ -104,11 +219,49 @@ public final class KeptLog {
     }
 
     /** On a disk that is short of space, log stays only for a member that lacks it, and no more than otherwise stays for any reader. */
-    long purgeable(long checkpoint, long slowest, Collection<Sent> sent, boolean shortOfSpace) {
-        long forAnybody = shortOfSpace ? Math.max(slowest, behind(1)) : Math.min(slowest, behind(1));
-        long upTo = Math.min(checkpoint, Math.max(forAnybody, behind(FOR_SLOWER_MEMBER)));
-        purgeable = Math.max(purgeable, Math.min(upTo, held(sent)));
+    synchronized long purgeable(long checkpoint, long slowest, Collection<Sent> sent, boolean shortOfSpace) {
+        members.allHave(slowest);
+        long opened = sizes.openedIndex();
+        long most = Math.min(checkpoint, held(sent));
+        long forReaders = Math.max(opened, behind(1));
+        // A leader's engine also knows the newcomers. A Paxos follower's engine knows no member's position.
+        long upTo = Math.max(opened, window(leads ? slowest : Math.max(slowest, members.slowest()), shortOfSpace));
+        if (givenUp) {
+            upTo = Math.max(upTo, forReaders);
+        } else if (!shortOfSpace) {
+            upTo = Math.min(upTo, Math.max(members.neededAfter(), affordableAfter()));
+        }
+        if (absenceBytes.isPresent()) {
+            upTo = Math.max(upTo, Math.min(forReaders, affordableAfter()));
+        }
+        if (Math.min(upTo, most) >= opened) {
+            purgeable = Math.max(purgeable, Math.min(upTo, most));
+            sizes.purged(purgeable);
+        }
+        heldBytes = most < opened ? 0 : earlierHeldBytes() + sizes.bytesBetween(purgeable, Math.min(forReaders, most));
+        givenUp = false;
+        decidedFor = positions();
         return purgeable;
+    }
+
+    private long window(long slowest, boolean shortOfSpace) {
+        long forAnybody = shortOfSpace ? Math.max(slowest, behind(1)) : Math.min(slowest, behind(1));
+        return Math.max(forAnybody, behind(FOR_SLOWER_MEMBER));
+    }
+
+    /** Returns the index after which the log is within the limit for absent members. */
+    private long affordableAfter() {
+        if (!keepsForAbsent()) {
+            return Long.MAX_VALUE;
+        }
+        long limit = absenceBytes.orElse(stateBytes);
+        // The log from before the opening may include a window and a segment that no member lacks.
+        boolean allFits = (sizes.earlierBytes() + sizes.totalBytes() - limit) / 2 <= maxBytes;
+        return Math.max(sizes.indexFollowedBy(limit), allFits ? -1 : sizes.openedIndex());
+    }
+
+    private long earlierHeldBytes() {
+        return sizes.earlierEntries() > maxEntries || sizes.earlierBytes() > maxBytes ? sizes.earlierBytes() : 0;
     }
 
     /** The index behind which the log is held for those who receive checkpoints. */

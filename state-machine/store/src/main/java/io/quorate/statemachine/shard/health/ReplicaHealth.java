@@ -20,6 +20,7 @@ public final class ReplicaHealth {
     private final String engine;
     private final Activity activity = new Activity();
     private volatile Optional<ReplicaProblem> warning = Optional.empty();
+    private volatile LogDemand logDemand = new LogDemand() {};
 
     private String parked;
     /** Where it is parked, if it is so since the application failed, or that entry is held. */
@@ -176,6 +177,15 @@ public final class ReplicaHealth {
     /** Returns the replica's activity. Each new problem counts as an event. */
     public Activity activity() {
         return activity;
+    }
+
+    /** Sets what the replica needs of its log, before the engine opens it. */
+    public void setLogDemand(LogDemand demand) {
+        logDemand = demand;
+    }
+
+    public LogDemand logDemand() {
+        return logDemand;
     }
 
     public synchronized void divisionClosed() {

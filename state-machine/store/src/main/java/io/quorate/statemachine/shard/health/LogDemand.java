@@ -1,0 +1,37 @@
+package io.quorate.statemachine.shard.health;
+
+import java.util.Optional;
+
+/**
+ * What a replica needs of its log, for an engine that also purges between checkpoints. A parameter {@code slowest} is the index up to
+ * which the engine knows that every member has the log, or -1. Thread-safe; the defaults demand nothing.
+ */
+public interface LogDemand {
+    /** Returns the index after which absent or lagging members can use the log. The engine keeps that part as far as its heap allows. */
+    default long neededAfter(long slowest) {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns the index after which an explicit setting keeps the log. The engine must keep that part. */
+    default long configuredAfter(long slowest) {
+        return Long.MAX_VALUE;
+    }
+
+    /** Returns true once after each compaction in which the engine did not ask how far its log may go. */
+    default boolean takeSkippedCompaction() {
+        return false;
+    }
+
+    /** Returns the index up to which the log may go; -1 for none. It may wait for the disk. */
+    default long purgeable(long slowest) {
+        return -1;
+    }
+
+    /** Notes that the heap is short, but that the log up to an index could not be purged. */
+    default void purgeRefused(long index) {}
+
+    /** Returns why the log threatens to fill the heap. */
+    default Optional<String> problem() {
+        return Optional.empty();
+    }
+}
