@@ -121,6 +121,7 @@ http: 127.0.0.1:7101
 # checkpoint:
 #   interval: 1m
 #   logSize: 256MiB
+#   absenceLog: auto       # the most log kept for an absent member; auto is the size of the shard's checkpoint
 
 # Checkpoints that go to or come from other members, for all shards together. Each limit applies to each direction.
 # transfers:

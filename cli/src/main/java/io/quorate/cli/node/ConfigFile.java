@@ -278,7 +278,9 @@ public final class ConfigFile {
                 .orElse(or.interval());
         long log = section.optional("logSize", SizeText.within(Checkpoints.LEAST_LOG, Checkpoints.MOST_LOG))
                 .orElse(or.logBytes());
+        Optional<Long> absence =
+                StoreSettings.unlessAuto(section, "absenceLog", SizeText.within(0, Checkpoints.MOST_ABSENCE_LOG));
         section.refuseTheRest();
-        return new Checkpoints(interval, log);
+        return new Checkpoints(interval, log, absence);
     }
 }

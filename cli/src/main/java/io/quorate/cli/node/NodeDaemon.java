@@ -14,6 +14,7 @@ import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.NativeLibrary;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.HttpShipping;
@@ -122,16 +123,20 @@ public final class NodeDaemon implements AutoCloseable {
     }
 
     private static NodeBuilder nodeBuilder(DaemonConfig config, ApplicationCatalog applications) {
+        RatisSettings raft = config.preset()
+                .raft(config.limits())
+                .withSendDelay(config.sendDelay())
+                .withFrames(config.frames())
+                .withTransfers(config.transfers());
         NodeBuilder node = QuorateNode.builder(
                         config.node().value(), config.advertise().toString(), config.dataDirectory())
                 .listen(config.listen().toString())
                 .applications(applications)
                 .memory(config.store().budget(config.preset()))
-                .raft(config.preset()
-                        .raft(config.limits())
-                        .withSendDelay(config.sendDelay())
-                        .withFrames(config.frames())
-                        .withTransfers(config.transfers()))
+                .raft(config.checkpoints()
+                        .absenceLogBytes()
+                        .map(raft::withAbsenceLog)
+                        .orElse(raft))
                 .checkpointEvery(
                         config.checkpoints().interval(), config.checkpoints().logBytes())
                 .diskReserveBytes(config.diskReserveBytes())

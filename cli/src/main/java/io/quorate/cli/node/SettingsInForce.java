@@ -78,6 +78,9 @@ public final class SettingsInForce {
         put("limits.queueSize", SizeText.format(config.limits().queueBytes()));
         put("checkpoint.interval", DurationText.format(config.checkpoints().interval()));
         put("checkpoint.logSize", SizeText.format(config.checkpoints().logBytes()));
+        put(
+                "checkpoint.absenceLog",
+                config.checkpoints().absenceLogBytes().map(SizeText::format).orElse(StoreSettings.AUTO));
         put("transfers.count", config.transfers().count());
         put("transfers.rate", SizeText.format(config.transfers().bytesPerSecond()));
     }

@@ -30,7 +30,7 @@ public record StoreSettings(
                 unlessAuto(root, "directIo", Keywords::flag));
     }
 
-    private static <T> Optional<T> unlessAuto(ConfigSection root, String key, Function<String, T> parser) {
+    static <T> Optional<T> unlessAuto(ConfigSection root, String key, Function<String, T> parser) {
         return root.optional(key, text -> Optional.of(text)
                         .filter(word -> !Keywords.normalize(word).equals(AUTO))
                         .map(word -> parse(word, parser)))

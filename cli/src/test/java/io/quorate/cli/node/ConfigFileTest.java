@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,7 @@ class ConfigFileTest {
                 checkpoint:
                   interval: 2h
                   logSize: 64MiB
+                  absenceLog: 2GiB
                 """.replace("n1.example.org", "localhost"));
         assertThat(config.advertise()).hasToString("localhost:7001");
         assertThat(config.http())
@@ -134,7 +136,8 @@ class ConfigFileTest {
         });
         assertThat(config.allowAnybody()).isTrue();
         assertThat(config.limits()).isEqualTo(new Limits(900 << 10, 100, 2 << 20));
-        assertThat(config.checkpoints()).isEqualTo(new Checkpoints(Duration.ofHours(2), 64 << 20));
+        assertThat(config.checkpoints())
+                .isEqualTo(new Checkpoints(Duration.ofHours(2), 64 << 20, Optional.of(2L << 30)));
     }
 
     @Test

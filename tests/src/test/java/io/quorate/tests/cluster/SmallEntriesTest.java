@@ -93,7 +93,8 @@ class SmallEntriesTest {
         cluster.open("n3", shard.forJoining(witness));
         LogVersions versions = new LogVersions(VersionSupport.WITNESS, 1);
         StripedCluster.patiently("the level is raised")
-                .until(() -> cluster.leader(shard).raiseVersions(versions, TIMEOUT).join() instanceof Committed);
+                .until(() ->
+                        cluster.leader(shard).raiseVersions(versions, TIMEOUT).join() instanceof Committed);
         StripedCluster.patiently("the witness is added").ignoreExceptions().until(() -> {
             cluster.leader(shard).membership().put(witness, TIMEOUT).join();
             return cluster.shard("n3", shard).status().peers().contains(witness);

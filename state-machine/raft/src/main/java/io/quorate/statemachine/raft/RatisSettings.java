@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalLong;
 import org.apache.ratis.conf.RaftProperties;
 
 /**
@@ -23,8 +24,8 @@ import org.apache.ratis.conf.RaftProperties;
  * @param appenderBytes largest Raft entry and largest message to a follower; above the largest batch by {@value #ENTRY_OVERHEAD_BYTES}
  * @param cachedSegmentBytes heap of a shard for recent entries
  * @param keptEntries Raft entries kept behind the last checkpoint, for readers of the log and so that a follower that was away for
- *     a moment needs no snapshot; eight times as many while a follower lacks them. Fewer stay if the indexes of all logs
- *     of the node exceed an eighth of the heap
+ *     a moment needs no snapshot; eight times as many while a follower lacks them. With the entries and bytes of a preset, more stay
+ *     for an absent member, and fewer stay if the indexes of all logs of the node exceed an eighth of the heap
  * @param keptBytes the same in bytes; whatever is less
  * @param batches limits of the write path
  * @param sendDelay followers behind the fastest majority are sent entries at most once within it, and word of a commit waits for as long
@@ -32,6 +33,7 @@ import org.apache.ratis.conf.RaftProperties;
  *     once, to a quarter of {@code electionTimeoutMin}
  * @param frames whether busy streams move from gRPC to plain frames on the same port, where both ends can
  * @param transfers limits of the checkpoint transfers of all engines
+ * @param absenceLogBytes see {@link #withAbsenceLog}; empty for the default
  */
 public record RatisSettings(
         Duration electionTimeoutMin,
@@ -45,7 +47,8 @@ public record RatisSettings(
         BatchLimits batches,
         Duration sendDelay,
         boolean frames,
-        TransferLimits transfers) {
+        TransferLimits transfers,
+        OptionalLong absenceLogBytes) {
     /**
      * Room in a Raft entry around the records of a batch: our header ({@link io.quorate.wal.log.EntryBatch#HEADER_BYTES}), Ratis'
      * own fields, the frame in its log, and {@link WriteLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
@@ -69,6 +72,10 @@ public record RatisSettings(
 
     public RatisSettings {
         Objects.requireNonNull(transfers, "transfers");
+        if (absenceLogBytes.orElse(0) < 0) {
+            throw new IllegalArgumentException(
+                    "the log for an absent member is negative: " + absenceLogBytes.getAsLong());
+        }
         if (electionTimeoutMin.toMillis() < 50 || electionTimeoutMax.compareTo(electionTimeoutMin) <= 0) {
             throw new IllegalArgumentException("election timeout of " + electionTimeoutMin + " to " + electionTimeoutMax
                     + ": the minimum must be 50 ms or more, and the maximum above it");
@@ -115,7 +122,8 @@ public record RatisSettings(
                 batches,
                 sendDelay,
                 frames,
-                TransferLimits.DEFAULT);
+                TransferLimits.DEFAULT,
+                OptionalLong.empty());
     }
 
     /** Creates settings with {@link #frames} on. */
@@ -223,27 +231,36 @@ public record RatisSettings(
 
     /** The same with other election timeouts: longer where machines are overloaded, at the price of a slower failover. */
     public RatisSettings withElectionTimeout(Duration min, Duration max) {
-        return with(min, max, batches, sendDelay, frames, transfers);
+        return with(min, max, batches, sendDelay, frames, transfers, absenceLogBytes);
     }
 
     /** The same with other limits of the write path. */
     public RatisSettings withBatches(BatchLimits limits) {
-        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay, frames, transfers);
+        return with(electionTimeoutMin, electionTimeoutMax, limits, sendDelay, frames, transfers, absenceLogBytes);
     }
 
     /** The same with another {@link #sendDelay}. */
     public RatisSettings withSendDelay(Duration delay) {
-        return with(electionTimeoutMin, electionTimeoutMax, batches, delay, frames, transfers);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, delay, frames, transfers, absenceLogBytes);
     }
 
     /** Returns these settings with {@link #frames} on or off. */
     public RatisSettings withFrames(boolean enabled) {
-        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, enabled, transfers);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, enabled, transfers, absenceLogBytes);
+    }
+
+    /**
+     * Returns these settings with a limit of the log that a Raft or Paxos replica keeps for an absent member, in place of the size of its
+     * checkpoint. The node keeps less if its disk or heap is short. With 0, only {@link #keptEntries} and {@link #keptBytes} stay.
+     */
+    public RatisSettings withAbsenceLog(long bytes) {
+        return with(
+                electionTimeoutMin, electionTimeoutMax, batches, sendDelay, frames, transfers, OptionalLong.of(bytes));
     }
 
     /** Returns these settings with other limits of checkpoint transfers. */
     public RatisSettings withTransfers(TransferLimits limits) {
-        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, frames, limits);
+        return with(electionTimeoutMin, electionTimeoutMax, batches, sendDelay, frames, limits, absenceLogBytes);
     }
 
     /**
@@ -276,7 +293,8 @@ public record RatisSettings(
                 batches,
                 sendDelay,
                 frames,
-                transfers);
+                transfers,
+                absenceLogBytes);
     }
 
     RaftProperties toProperties(Path storage) {
@@ -347,7 +365,8 @@ public record RatisSettings(
             BatchLimits batches,
             Duration sendDelay,
             boolean frames,
-            TransferLimits transfers) {
+            TransferLimits transfers,
+            OptionalLong absenceLogBytes) {
         return new RatisSettings(
                 electionTimeoutMin,
                 electionTimeoutMax,
@@ -360,6 +379,7 @@ public record RatisSettings(
                 batches,
                 sendDelay,
                 frames,
-                transfers);
+                transfers,
+                absenceLogBytes);
     }
 }

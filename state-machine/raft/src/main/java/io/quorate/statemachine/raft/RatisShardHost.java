@@ -113,7 +113,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 raft.pace(),
                 raft.sendDelay(),
                 Duration.ofMillis(raft.tickMillis()),
-                () -> new KeptLog(raft.keptEntries(), raft.keptBytes()),
+                () -> new KeptLog(raft.keptEntries(), raft.keptBytes(), raft.absenceLogBytes()),
                 address -> GrpcWiring.connectToPeer(
                         address,
                         config.tls(),

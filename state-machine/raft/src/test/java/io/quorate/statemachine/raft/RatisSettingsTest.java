@@ -3,7 +3,9 @@ package io.quorate.statemachine.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.statemachine.shard.apply.KeptLog;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
@@ -83,6 +85,21 @@ class RatisSettingsTest {
         assertThat(LAN.fittedTo(768 << 20).cachedSegmentBytes()).isEqualTo(12 << 20);
         assertThat(LAN.fittedTo(64 << 20).segmentBytes()).isEqualTo(LAN.appenderBytes());
         assertThat(RatisSettings.manyShards().fittedTo(64 << 20)).isEqualTo(RatisSettings.manyShards());
+    }
+
+    @Test
+    void theLimitForAbsentMembersSurvivesOtherChanges() {
+        RatisSettings limited = LAN.withAbsenceLog(5).withFrames(false).fittedTo(64 << 20);
+        assertThat(limited.absenceLogBytes()).hasValue(5);
+        assertThatThrownBy(() -> LAN.withAbsenceLog(-1)).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theWindowsOfThePresetsAreNoExplicitSettings() {
+        for (RatisSettings preset : List.of(LAN, RatisSettings.manyShards())) {
+            KeptLog kept = new KeptLog(preset.keptEntries(), preset.keptBytes());
+            assertThat(kept.configuredAfter(-1)).isEqualTo(Long.MAX_VALUE);
+        }
     }
 
     /** So that one is on its way to the followers while another is written or applied. */

@@ -140,7 +140,9 @@ final class LogKeeper implements LogDemand {
     }
 
     AbsenceRule.Held<LogKeeper> onHeap() {
-        long entries = kept.heldBytes() > 0 ? state.checkpointIndex() - group.progress().first() : 0;
+        long entries = kept.heldBytes() > 0
+                ? state.checkpointIndex() - group.progress().first()
+                : 0;
         return new AbsenceRule.Held<>(this, entries * INDEX_BYTES_PER_ENTRY, kept.stateBytes());
     }
 
