@@ -26,6 +26,7 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -41,11 +42,13 @@ class CheckpointTransferTest {
     private final String first = "127.0.0.1:" + ports.get(0);
     private final String second = "127.0.0.1:" + ports.get(1);
 
+    private final List<String> progress = new CopyOnWriteArrayList<>();
+
     @TempDir
     private Path directory;
 
     private ClusterAdmin admin() {
-        return new ClusterAdmin(List.of(first), Optional.empty(), LocalCluster.TIMEOUT, line -> {});
+        return new ClusterAdmin(List.of(first), Optional.empty(), LocalCluster.TIMEOUT, progress::add);
     }
 
     private void writeCheckpoint(ClusterAdmin admin) {
@@ -118,6 +121,8 @@ class CheckpointTransferTest {
                 await().atMost(LocalCluster.TIMEOUT)
                         .ignoreException(NoSuchElementException.class)
                         .until(() -> replica(n2).status().receivedBytes() >= 2 << 20);
+                await().atMost(LocalCluster.TIMEOUT)
+                        .until(() -> progress.stream().anyMatch(line -> line.endsWith("of a checkpoint of 4 MiB")));
             }
             try (QuorateNode n2 = receiver.start()) {
                 added.join();

@@ -14,6 +14,7 @@ import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
@@ -205,7 +206,11 @@ final class StatusOperation {
                 "",
                 status.problemKind().map(Enum::name).orElse(""),
                 status.leads() && !ready.equals(OptionalLong.of(status.epoch())),
-                full ? VersionOperations.needed(shard, status) : Optional.empty());
+                full ? VersionOperations.needed(shard, status) : Optional.empty(),
+                host.transfers()
+                        .progressOf(descriptor.groupId())
+                        .map(now -> new TransferStatus(
+                                now.phase().name(), now.receivedBytes(), now.totalBytes(), now.retries())));
     }
 
     private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {
