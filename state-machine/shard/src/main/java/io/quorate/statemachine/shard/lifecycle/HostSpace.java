@@ -46,6 +46,9 @@ public final class HostSpace {
     /** Only the thread that calls {@link #release} uses it. */
     private CompletableFuture<Lsn> early = CompletableFuture.completedFuture(Lsn.ZERO);
 
+    /** The same thread uses this. */
+    private CompletableFuture<Void> releasing = CompletableFuture.completedFuture(null);
+
     HostSpace(PeerId self, HostDirectory directory, DiskGuard disk, ServedReplicas served, NodeExecutors executors) {
         this.executors = executors;
         this.self = self;
@@ -146,6 +149,14 @@ public final class HostSpace {
                 release(replica, replica.schedule(), replica.bytesSinceCheckpoint());
             }
         }
+        if (releasing.isDone()) {
+            releasing = CompletableFuture.runAsync(this::releaseSparedCheckpoints, executors.background());
+        }
+    }
+
+    private void releaseSparedCheckpoints() {
+        served.all().forEach(hosted -> hosted.driver().state().upkeep().releaseSparedCheckpoints());
+        served.multiMaster().forEach(replica -> replica.upkeep().releaseSparedCheckpoints());
     }
 
     private void release(HostedShard replica, CheckpointSchedule schedule, long neededBytes) {

@@ -52,10 +52,12 @@ public final class CheckpointStorage {
     private volatile Path directory;
 
     private final Map<Long, Sending> sendings = new ConcurrentHashMap<>();
+    private final Object deleting = new Object();
 
     private volatile Optional<StateCheckpoint> latest = Optional.empty();
     private volatile boolean shortOfSpace;
     private volatile boolean afterDeletions;
+    private volatile boolean spared;
     private volatile Checks checks = new Checks() {};
 
     /** Makes up for a store that is opened without reading its whole checkpoint. The defaults suit a store that reads all of it. */
@@ -281,14 +283,24 @@ public final class CheckpointStorage {
 
     /** Deletes all but the newest two, those that are being sent, and a {@linkplain Checks#keepsFallback fallback}. */
     public void deleteOld() throws IOException {
-        List<StateCheckpoint> all = list();
-        int end = Math.max(0, all.size() - kept(all));
-        for (StateCheckpoint old : all.subList(checks.keepsFallback() ? Math.min(KEPT, end) : 0, end)) {
-            Sending sending = sendings.get(old.index());
-            if (sending == null || !sending.isWithin(LEASE_NANOS)) {
-                DurableFiles.deleteTree(old.directory());
+        synchronized (deleting) {
+            List<StateCheckpoint> all = list();
+            int end = Math.max(0, all.size() - kept(all));
+            int deleted = 0;
+            for (StateCheckpoint old : all.subList(checks.keepsFallback() ? Math.min(KEPT, end) : 0, end)) {
+                Sending sending = sendings.get(old.index());
+                if (sending == null || !sending.isWithin(LEASE_NANOS)) {
+                    DurableFiles.deleteTree(old.directory());
+                    deleted++;
+                }
             }
+            spared = deleted < end;
         }
+    }
+
+    /** Returns true if the last {@link #deleteOld} had to leave an old checkpoint for a transfer or as a fallback. */
+    boolean hasSpared() {
+        return spared;
     }
 
     /** Returns the index of the oldest checkpoint from which another member may still be catching up. */

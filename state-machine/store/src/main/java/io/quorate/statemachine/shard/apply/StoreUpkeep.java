@@ -6,6 +6,7 @@ import io.quorate.statemachine.rocksdb.StoreBacklog;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.log.Bytes;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +92,19 @@ public final class StoreUpkeep {
                             return null;
                         }));
         return compaction.copy();
+    }
+
+    /** Deletes the old checkpoints that a transfer or a check has kept until now. An idle shard makes no later one that would do so. */
+    public void releaseSparedCheckpoints() {
+        if (checkpoints.hasSpared()) {
+            try {
+                synchronized (checkpoints) { // No checkpoint is made or installed meanwhile.
+                    checkpoints.deleteOld();
+                }
+            } catch (IOException e) {
+                log.debug("the old checkpoints in {} are deleted later", checkpoints.directory(), e);
+            }
+        }
     }
 
     private static void compact(ManagedStore open, LongSupplier roomBytes) {

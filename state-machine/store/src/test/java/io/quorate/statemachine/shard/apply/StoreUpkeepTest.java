@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.wal.engine.StateCheckpoint;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -38,6 +40,32 @@ class StoreUpkeepTest {
         storage.publish(staging, store.checkpoint(staging));
         storage.reload();
         storage.deleteOld();
+    }
+
+    @Test
+    void aFallbackGoesWithoutAFurtherCheckpointOnceItIsNotNeeded() throws IOException {
+        CheckpointStorage storage = new CheckpointStorage(directory.resolve("checkpoints"));
+        StoreUpkeep upkeep = new StoreUpkeep(storage);
+        AtomicBoolean unchecked = new AtomicBoolean(true);
+        storage.useChecks(new CheckpointStorage.Checks() {
+            @Override
+            public boolean keepsFallback() {
+                return unchecked.get();
+            }
+        });
+        try (RocksDbStateStoreFactory stores = RocksDbStateStoreFactory.lan();
+                StateStore store = stores.open(directory.resolve("live"), Optional.empty())) {
+            for (int round = 0; round < 4; round++) {
+                write(store, 1, Optional.of(Bytes.EMPTY));
+                checkpoint(store, storage);
+            }
+            upkeep.releaseSparedCheckpoints();
+            assertThat(storage.list()).hasSize(4);
+
+            unchecked.set(false);
+            upkeep.releaseSparedCheckpoints();
+            assertThat(storage.list()).extracting(StateCheckpoint::index).containsExactly(3L, 4L);
+        }
     }
 
     @Test
