@@ -150,6 +150,9 @@ class ReleaseUpgradeTest {
         upgrade("n2");
         if (goesBack) {
             writeToManyShards("mixed");
+            CheckpointExchange checkpoints = new CheckpointExchange(List.of(servers.split(",")), directory);
+            checkpoints.transfer(1, 3);
+            checkpoints.transfer(3, 1);
         }
         lead("n3");
         exchangeData(current, release, "old-leader");
