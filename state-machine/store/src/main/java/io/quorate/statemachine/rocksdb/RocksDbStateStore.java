@@ -29,6 +29,8 @@ final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder,
     private static final long PACE_EVERY_BYTES = 1 << 20;
     private static final long MIN_DELAY_NANOS = 1_000_000;
     private static final long MAX_DELAY_NANOS = 1_000_000_000;
+    private static final long QUIET_NANOS = 50_000_000;
+    private static final long MAX_COMPACTION_WAIT_NANOS = 5_000_000_000L;
     /** Less than this is left to RocksDB's ordinary compactions. */
     private static final long MIN_DEAD_BYTES = 8 << 20;
 
@@ -52,6 +54,7 @@ final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder,
     private volatile StoreBacklog lastBacklog = StoreBacklog.NONE;
     private volatile boolean compacting;
     private volatile boolean reclaiming;
+    private volatile boolean hurried;
     private volatile boolean readOnly;
     private final Set<RocksDbSnapshot> snapshots = ConcurrentHashMap.newKeySet();
     private volatile Position position;
@@ -290,7 +293,7 @@ final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder,
     @Override
     public long neededBytesPerSecond() {
         long rate = CompactionPace.rateFor(backlog());
-        if (reclaiming) {
+        if (reclaiming || hurried) {
             return CompactionPace.MAX_BYTES_PER_SECOND;
         }
         return compacting ? Math.max(CompactionPace.AFTER_DELETIONS, rate) : rate;
@@ -348,6 +351,7 @@ final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder,
         try {
             checkNotFailed();
             pace.update(this);
+            finishCompactionsWhileQuiet();
             database.blobs().adjustCollection();
             return checkpoints.write(target, this::checkNotFailed);
         } catch (StateStoreException e) {
@@ -357,6 +361,34 @@ final class RocksDbStateStore implements ManagedStore, WriteBufferBudget.Holder,
         } finally {
             guard.exit();
         }
+    }
+
+    /**
+     * Lets compactions end at full speed before a checkpoint, for a short time and only while nothing is written. A quiet shard makes no
+     * later checkpoint, so this one would keep their input on the disk, and each restart would repeat them.
+     */
+    private void finishCompactionsWhileQuiet() throws RocksDBException {
+        if (readOnly || compacting || lastBacklog.levelZeroTables() < SharedMemory.MERGED_TABLES - 1) {
+            return;
+        }
+        Position began = position;
+        flush(true);
+        long deadline = System.nanoTime() + MAX_COMPACTION_WAIT_NANOS;
+        try {
+            while (failure == null && database.isCompacting() && deadline - System.nanoTime() > 0) {
+                guard.checkOpen();
+                LockSupport.parkNanos(QUIET_NANOS);
+                if (!position.equals(began) || Thread.currentThread().isInterrupted()) {
+                    break;
+                }
+                hurried = true;
+                pace.update(this);
+            }
+        } finally {
+            hurried = false;
+            pace.update(this);
+        }
+        checkNotFailed();
     }
 
     @Override

@@ -70,6 +70,17 @@ class LargeStateTest {
         store = (ManagedStore) stores.open(directory.resolve("live"), Optional.of(checkpoint));
     }
 
+    @Test
+    void theLastCheckpointOfALoadDoesNotKeepTheInputOfItsCompaction() throws IOException {
+        for (int table = 1; table < SharedMemory.MERGED_TABLES; table++) {
+            write(0, 5, 100_000);
+        }
+        Path last = write(0, 5, 100_000);
+        assertThat(DirectoryFiles.list(last))
+                .filteredOn(file -> file.toString().endsWith(".sst"))
+                .hasSize(1);
+    }
+
     private static long counter(String name) throws IOException {
         assumeTrue(Files.exists(THREAD_IO));
         return Long.parseLong(Files.readString(THREAD_IO).split(name + ": ")[1].split("\n")[0]);
