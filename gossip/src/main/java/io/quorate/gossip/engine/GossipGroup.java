@@ -215,6 +215,11 @@ final class GossipGroup implements MultiMasterGroup {
     }
 
     @Override
+    public Fingerprint digest(ReplicaStore.View snapshot) {
+        return digest(snapshot, Bytes.EMPTY, (key, value) -> true);
+    }
+
+    @Override
     public Fingerprint digest(ReplicaStore.View snapshot, Bytes from, BiPredicate<Bytes, Bytes> continues) {
         if (KeyQueries.awaitsRepair(StoredKeys.keysOf(snapshot))) {
             throw new ReadUnavailableException(

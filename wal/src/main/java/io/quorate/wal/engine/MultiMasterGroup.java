@@ -84,13 +84,18 @@ public interface MultiMasterGroup {
     /** Reads the whole state. */
     Fingerprint digest();
 
+    /** Reads a snapshot of this replica's store. Snapshots with equal positions have equal fingerprints on all replicas. */
+    default Fingerprint digest(ReplicaStore.View snapshot) {
+        throw new ReadUnavailableException(RejectReason.INVALID, "this engine cannot compare its replicas");
+    }
+
     /**
-     * Reads a snapshot of this replica's store from a key on. Snapshots with equal positions have equal keys and values on all replicas.
+     * Reads such a snapshot from a key on. By default, the fingerprint covers the whole snapshot, and no key is reported.
      *
      * @param continues gets each key and value that the fingerprint covers, and returns false after the last one that is wanted
      */
     default Fingerprint digest(ReplicaStore.View snapshot, Bytes from, BiPredicate<Bytes, Bytes> continues) {
-        throw new ReadUnavailableException(RejectReason.INVALID, "this engine cannot compare its replicas");
+        return digest(snapshot);
     }
 
     /** Writes a checkpoint, then deletes the part of the logs that it covers and that all replicas have. */
