@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -120,20 +121,26 @@ final class DemoCommand implements Callable<Integer> {
 
     private static String text(DemoReport report) {
         StringBuilder text = new StringBuilder();
-        text.append(String.format("sent           %d%n", report.sent()));
-        text.append(String.format("acknowledged   %d%n", report.acknowledged()));
-        text.append(String.format("found          %d on every voter, byte for byte%n", report.found()));
-        text.append(String.format("longest gap    %d ms between acknowledgements%n", report.longestGapMillis()));
+        text.append(String.format(Locale.ROOT, "sent           %d%n", report.sent()));
+        text.append(String.format(Locale.ROOT, "acknowledged   %d%n", report.acknowledged()));
+        text.append(String.format(Locale.ROOT, "found          %d on every voter, byte for byte%n", report.found()));
         text.append(String.format(
+                Locale.ROOT, "longest gap    %d ms between acknowledgements%n", report.longestGapMillis()));
+        text.append(String.format(
+                Locale.ROOT,
                 "killed         %s, after %d acknowledged (exit status %d)%n",
                 report.killed().node(),
                 report.killed().acknowledged(),
                 report.killed().exitStatus()));
-        text.append(String.format("added          %s    removed %s%n", report.added(), report.removed()));
+        text.append(String.format(Locale.ROOT, "added          %s    removed %s%n", report.added(), report.removed()));
         for (DemoReport.Voter voter : report.voters()) {
             text.append(String.format(
+                    Locale.ROOT,
                     "%-14s lsn %d, %d entries, sha256 %s%n",
-                    voter.node(), voter.lsn(), voter.entries(), voter.digest()));
+                    voter.node(),
+                    voter.lsn(),
+                    voter.entries(),
+                    voter.digest()));
         }
         return text.append(report.equal() ? "all equal" : "NOT EQUAL: a bug; --keep leaves the nodes' logs")
                 .toString();

@@ -58,13 +58,19 @@ final class DemoRaidCommand implements Callable<Integer> {
 
     private static String text(RaidReport report) {
         StringBuilder text = new StringBuilder();
-        text.append(String.format("file           %s as %s%n", Amount.size(report.bytes()), report.redundancy()));
-        text.append(String.format("killed         %s, disks erased%n", String.join(", ", report.killed())));
-        text.append(String.format("read then      %s%n", report.readWithoutThem() ? "byte for byte" : "NOT EQUAL"));
         text.append(String.format(
-                "rebuilt        %s on %s%n", Amount.size(report.rebuiltBytes()), String.join(", ", report.spares())));
-        text.append(String.format("scrubbed       %d chunks intact%n", report.chunks()));
-        report.findings().forEach(finding -> text.append(String.format("found          %s%n", finding)));
+                Locale.ROOT, "file           %s as %s%n", Amount.size(report.bytes()), report.redundancy()));
+        text.append(
+                String.format(Locale.ROOT, "killed         %s, disks erased%n", String.join(", ", report.killed())));
+        text.append(String.format(
+                Locale.ROOT, "read then      %s%n", report.readWithoutThem() ? "byte for byte" : "NOT EQUAL"));
+        text.append(String.format(
+                Locale.ROOT,
+                "rebuilt        %s on %s%n",
+                Amount.size(report.rebuiltBytes()),
+                String.join(", ", report.spares())));
+        text.append(String.format(Locale.ROOT, "scrubbed       %d chunks intact%n", report.chunks()));
+        report.findings().forEach(finding -> text.append(String.format(Locale.ROOT, "found          %s%n", finding)));
         text.append(String.format(Locale.ROOT, "on disk        %.3f times the file%n", report.storageFactor()));
         return text.append(report.equal() ? "all equal" : "NOT EQUAL: a bug; --keep leaves the nodes' logs")
                 .toString();

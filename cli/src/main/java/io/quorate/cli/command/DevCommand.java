@@ -8,6 +8,7 @@ import io.quorate.cli.local.DevCluster;
 import io.quorate.cli.local.DevPorts;
 import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
@@ -79,9 +80,12 @@ final class DevCommand implements Callable<Integer> {
 
     private static String text(DevCluster.Started cluster, boolean kept) {
         String nodes = cluster.nodes().stream()
-                .map(node -> "%s  %s  %s  process %d".formatted(node.node(), node.address(), node.http(), node.pid()))
+                .map(node -> String.format(
+                        Locale.ROOT, "%s  %s  %s  process %d", node.node(), node.address(), node.http(), node.pid()))
                 .collect(Collectors.joining("\n"));
-        return """
+        return String.format(
+                Locale.ROOT,
+                """
                 %s
 
                 Topology page: %s
@@ -92,12 +96,12 @@ final class DevCommand implements Callable<Integer> {
                   quorate kv put %s apple 3
                   quorate status
 
-                Ctrl-C stops the nodes and %s their files.""".formatted(
-                        nodes,
-                        cluster.page(),
-                        cluster.directory(),
-                        cluster.server(),
-                        cluster.shard(),
-                        kept ? "keeps" : "deletes");
+                Ctrl-C stops the nodes and %s their files.""",
+                nodes,
+                cluster.page(),
+                cluster.directory(),
+                cluster.server(),
+                cluster.shard(),
+                kept ? "keeps" : "deletes");
     }
 }

@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -79,11 +80,20 @@ public final class GossipDemo extends LimitedRun<GossipDemo.Report> {
         /** Returns the report for people. */
         public String text() {
             StringBuilder text = new StringBuilder(String.format(
+                    Locale.ROOT,
                     "acknowledged   %d puts, %d increments%ncut off        %s    wiped %s%n",
-                    acknowledged, increments, cutOff, wiped));
+                    acknowledged,
+                    increments,
+                    cutOff,
+                    wiped));
             replicas.forEach(replica -> text.append(String.format(
+                    Locale.ROOT,
                     "%-14s took %d puts, holds %d, counter %d, sha256 %s%n",
-                    replica.node(), replica.took(), replica.found(), replica.counter(), replica.digest())));
+                    replica.node(),
+                    replica.took(),
+                    replica.found(),
+                    replica.counter(),
+                    replica.digest())));
             return text.append(equal ? "all equal" : "NOT EQUAL: a bug; --keep leaves the nodes' logs")
                     .toString();
         }

@@ -120,7 +120,7 @@ public final class TopologyText {
         StringBuilder quoted = new StringBuilder("\"");
         for (char letter : text.toCharArray()) {
             if (letter < ' ' || letter > '~' || letter == '"' || letter == '\\') {
-                quoted.append(String.format("\\u%04x", (int) letter));
+                quoted.append(String.format(Locale.ROOT, "\\u%04x", (int) letter));
             } else {
                 quoted.append(letter);
             }

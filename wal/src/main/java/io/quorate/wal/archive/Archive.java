@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
@@ -74,7 +75,7 @@ public final class Archive {
     }
 
     private static String manifestName(long version) {
-        return MANIFESTS + String.format("%012d", version);
+        return MANIFESTS + String.format(Locale.ROOT, "%012d", version);
     }
 
     /** Looks again: pieces may have been put together, or forgotten. True if it has changed. */

@@ -9,6 +9,7 @@ import io.quorate.wal.ship.LogHistory;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -277,7 +278,8 @@ public record ArchiveManifest(
         }
         for (ArchivePiece piece : pieces) {
             text.append(String.format(
-                    "%s %d %d %d %d %d %08x %s %d%n",
+                    Locale.ROOT,
+                    "%s %d %d %d %d %d %08x %s %d\n",
                     piece.kind() == Kind.LOG ? "log" : "state",
                     piece.first().value(),
                     piece.last().value(),
@@ -288,8 +290,8 @@ public record ArchiveManifest(
                     piece.name(),
                     piece.objects()));
         }
-        return Bytes.utf8(
-                MAGIC + String.format("%08x", Bytes.utf8(text.toString()).crc32c()) + "\n" + text);
+        return Bytes.utf8(MAGIC
+                + String.format(Locale.ROOT, "%08x", Bytes.utf8(text.toString()).crc32c()) + "\n" + text);
     }
 
     /** @throws CorruptFormatException if it is not intact, or of a newer build */
@@ -302,7 +304,7 @@ public record ArchiveManifest(
         }
         String body = text.substring(line + 1);
         if (!text.substring(MAGIC.length(), line)
-                .equals(String.format("%08x", Bytes.utf8(body).crc32c()))) {
+                .equals(String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c()))) {
             throw new CorruptFormatException("its checksum is not that of its content");
         }
         try {

@@ -1,6 +1,7 @@
 package io.quorate.wal.archive;
 
 import io.quorate.wal.log.Lsn;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.regex.Pattern;
 
@@ -52,6 +53,6 @@ public record ArchivePiece(
     }
 
     static String objectName(Kind kind, String name, int number) {
-        return kind == Kind.LOG ? name : name + "/" + String.format("%06d", number);
+        return kind == Kind.LOG ? name : name + "/" + String.format(Locale.ROOT, "%06d", number);
     }
 }

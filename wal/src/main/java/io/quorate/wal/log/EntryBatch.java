@@ -5,6 +5,7 @@ import io.quorate.topology.Generation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.UUID;
 
 /**
@@ -84,7 +85,8 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
         }
         ByteBuffer in = bytes.buffer();
         if (in.getInt(0) != MAGIC) {
-            throw new CorruptFormatException(String.format("not a Quorate batch: magic %08x", in.getInt(0)));
+            throw new CorruptFormatException(
+                    String.format(Locale.ROOT, "not a Quorate batch: magic %08x", in.getInt(0)));
         }
         if (in.get(4) != VERSION || in.get(5) != 0 || in.getShort(6) != HEADER_BYTES) {
             throw new CorruptFormatException("batch of version " + in.get(4) + ", flags " + in.get(5)
@@ -93,7 +95,7 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
         int crc = bytes.slice(0, CRC_AT).crc32c();
         if (crc != in.getInt(CRC_AT)) {
             throw new CorruptFormatException(
-                    String.format("batch header: checksum %08x, computed %08x", in.getInt(CRC_AT), crc));
+                    String.format(Locale.ROOT, "batch header: checksum %08x, computed %08x", in.getInt(CRC_AT), crc));
         }
         if (in.getLong(48) != 0 || in.getInt(56) != 0) {
             throw new CorruptFormatException("batch header: reserved bytes are set; written by a newer version?");

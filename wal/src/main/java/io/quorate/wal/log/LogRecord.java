@@ -2,6 +2,7 @@ package io.quorate.wal.log;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -143,7 +144,11 @@ public final class LogRecord {
         int crc = bytes.crc32c(offset + 8, length - 8);
         if (crc != bytes.intAt(offset + CRC_AT)) {
             throw new CorruptFormatException(String.format(
-                    "record at byte %d: checksum %08x, computed %08x", offset, bytes.intAt(offset + CRC_AT), crc));
+                    Locale.ROOT,
+                    "record at byte %d: checksum %08x, computed %08x",
+                    offset,
+                    bytes.intAt(offset + CRC_AT),
+                    crc));
         }
         int versionKindFlags = bytes.intAt(offset + 8);
         int flags = versionKindFlags & 0xffff;

@@ -6,6 +6,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /** An entry as it lies in a segment ({@link SegmentFormat}). */
 final class EntryFrame {
@@ -56,7 +57,11 @@ final class EntryFrame {
         LogEntry entry = new LogEntry(new Lsn(lsn), bytes.longAt(at + 16), bytes.longAt(at + 24), record);
         if (entry.checksum() != bytes.intAt(at + 4)) {
             throw new CorruptFormatException(String.format(
-                    "entry %d has the checksum %08x, its bytes have %08x", lsn, bytes.intAt(at + 4), entry.checksum()));
+                    Locale.ROOT,
+                    "entry %d has the checksum %08x, its bytes have %08x",
+                    lsn,
+                    bytes.intAt(at + 4),
+                    entry.checksum()));
         }
         return entry;
     }

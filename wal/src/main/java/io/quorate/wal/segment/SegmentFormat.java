@@ -1,6 +1,7 @@
 package io.quorate.wal.segment;
 
 import io.quorate.wal.log.LogRecord;
+import java.util.Locale;
 
 /**
  * One file of the log. All numbers are big-endian, all checksums CRC32C.
@@ -58,7 +59,7 @@ public final class SegmentFormat {
     private SegmentFormat() {}
 
     static String nameOf(long firstLsn) {
-        return String.format("%0" + DIGITS + "d", firstLsn) + SUFFIX;
+        return String.format(Locale.ROOT, "%0" + DIGITS + "d", firstLsn) + SUFFIX;
     }
 
     static long firstLsnOf(String name) {

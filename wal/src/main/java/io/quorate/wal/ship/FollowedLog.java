@@ -13,6 +13,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -200,8 +201,11 @@ public final class FollowedLog {
                 ? Optional.of(new Rejected(
                         RejectReason.OTHER_HISTORY,
                         String.format(
+                                Locale.ROOT,
                                 "entry %s has the checksum %08x here and %08x at the sender: the logs differ",
-                                applied, lastChecksum, checksumAt(shipped, applied))))
+                                applied,
+                                lastChecksum,
+                                checksumAt(shipped, applied))))
                 : Optional.empty();
     }
 

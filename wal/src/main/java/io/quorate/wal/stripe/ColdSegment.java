@@ -1,6 +1,7 @@
 package io.quorate.wal.stripe;
 
 import io.quorate.wal.log.Lsn;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -27,7 +28,7 @@ public record ColdSegment(Lsn first, Lsn last) {
 
     /** Name of the object, in whose order entries lie. */
     public String name() {
-        return String.format("%s%019d-%019d", PREFIX, first.value(), last.value());
+        return String.format(Locale.ROOT, "%s%019d-%019d", PREFIX, first.value(), last.value());
     }
 
     /** Reads what {@link #name} gave; empty for any other name. */

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Consumer;
 
 /**
@@ -51,7 +52,7 @@ public record FailoverBenchmark(
                 for (int round = 1; round <= rounds; round++) {
                     gaps.add(round(cluster, changes));
                     progress.accept(String.format(
-                            "%s %d/%d: %.0f ms", disturbance.label(), round, rounds, gaps.get(round - 1)));
+                            Locale.ROOT, "%s %d/%d: %.0f ms", disturbance.label(), round, rounds, gaps.get(round - 1)));
                 }
                 return new FailoverReport(disturbance, gaps, writer.acknowledged().length, writer.failed());
             }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -114,8 +115,8 @@ public final class RaidBenchmark {
             String name = "round-" + round;
             disk.add(storedBytes / 1e6 / PlainFile.secondsToWrite(directory, storedBytes / width, width));
             write.add(rate(extent.fileBytes, () -> write(store, name)));
-            progress.accept(
-                    String.format("round %d/%d: %.0f MB/s written", round, extent.rounds, write.get(round - 1)));
+            progress.accept(String.format(
+                    Locale.ROOT, "round %d/%d: %.0f MB/s written", round, extent.rounds, write.get(round - 1)));
         }
         Loss loss = lose(nodes, store);
         progress.accept("rebuilding again, with a limit");
@@ -145,7 +146,7 @@ public final class RaidBenchmark {
         do {
             double written = rate(extent.fileBytes, () -> write(store, "practice"));
             double read = rate(extent.fileBytes, () -> read(store, "practice"));
-            progress.accept(String.format("warm-up: %.0f MB/s written, %.0f read", written, read));
+            progress.accept(String.format(Locale.ROOT, "warm-up: %.0f MB/s written, %.0f read", written, read));
             store.delete(store.find("practice").orElseThrow());
             store.collect();
         } while (System.nanoTime() - begin < extent.warmup.toNanos());

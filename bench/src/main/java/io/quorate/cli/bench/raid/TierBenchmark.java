@@ -24,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -142,6 +143,7 @@ public final class TierBenchmark {
             busy.add(measured.busyCores);
             disk.add(plainly(directory, List.of()));
             progress.accept(String.format(
+                    Locale.ROOT,
                     "%s: %.0f MB/s of chunks, the disk %.0f, beside reading %.0f",
                     round <= extent.practice ? "warm-up" : "round " + (round - extent.practice) + "/" + extent.rounds,
                     stored.get(round - 1),
@@ -178,6 +180,7 @@ public final class TierBenchmark {
                 store.delete(store.write(file, new RandomContent(SEGMENT_BYTES)));
             }
             progress.accept(String.format(
+                    Locale.ROOT,
                     "warm-up: %.0f MB/s of chunks of files",
                     2 * storedBytes(SEGMENT_BYTES) / 1e6 / ((System.nanoTime() - began) / 1e9)));
             store.collect();

@@ -70,7 +70,9 @@ public record YcsbReport(String machine, YcsbPlan plan, List<YcsbTrial.Result> t
     @Override
     public String text() {
         StringJoiner table = new StringJoiner("\n");
-        table.add(ROW.formatted(
+        table.add(String.format(
+                Locale.ROOT,
+                ROW,
                 "system",
                 "phase",
                 "operations/s",
@@ -87,7 +89,9 @@ public record YcsbReport(String machine, YcsbPlan plan, List<YcsbTrial.Result> t
     }
 
     private static String row(ComparedSystem system, YcsbPhase phase) {
-        return ROW.formatted(
+        return String.format(
+                Locale.ROOT,
+                ROW,
                 system,
                 phase.name(),
                 String.format(Locale.ROOT, "%,.0f", phase.perSecond()),

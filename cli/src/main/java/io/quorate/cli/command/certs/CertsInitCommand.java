@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import org.bouncycastle.util.IPAddress;
@@ -82,13 +83,21 @@ final class CertsInitCommand implements Callable<Integer> {
         files.add(file(ACCESS_FILE), policy());
         Files.createDirectories(directory);
         List<String> written = files.write().stream().map(Path::toString).toList();
-        output.print(Map.of("files", written), """
+        output.print(
+                Map.of("files", written),
+                String.format(
+                        Locale.ROOT,
+                        """
                 Wrote %d files to %s. Keep ca.key off the nodes.
                 Append each NODE.snippet.yaml to that node's configuration file. Then run commands as the operator:
                   export QUORATE_TLS_CA=%s
                   export QUORATE_TLS_CERT=%s
-                  export QUORATE_TLS_KEY=%s""".formatted(
-                written.size(), directory, forShell("ca.crt"), forShell("operator.crt"), forShell("operator.key")));
+                  export QUORATE_TLS_KEY=%s""",
+                        written.size(),
+                        directory,
+                        forShell("ca.crt"),
+                        forShell("operator.crt"),
+                        forShell("operator.key")));
         return ExitCode.OK.status();
     }
 
@@ -149,22 +158,25 @@ final class CertsInitCommand implements Callable<Integer> {
     }
 
     private String snippet(String node) {
-        return """
+        return String.format(
+                Locale.ROOT,
+                """
 
                 tls:
                   certificate: %s
                   key: %s
                   ca: %s
                 accessFile: %s
-                """.formatted(
-                        forYaml(file(node + ".crt")),
-                        forYaml(file(node + ".key")),
-                        forYaml(file("ca.crt")),
-                        forYaml(file(ACCESS_FILE)));
+                """,
+                forYaml(file(node + ".crt")),
+                forYaml(file(node + ".key")),
+                forYaml(file("ca.crt")),
+                forYaml(file(ACCESS_FILE)));
     }
 
     private String policy() {
-        return """
+        return String.format(
+                Locale.ROOT, """
                 # The roles of certificates, by common name. Keep this file the same on all nodes; they reload it by themselves.
                 certificates:
                   node: %s
@@ -173,7 +185,7 @@ final class CertsInitCommand implements Callable<Integer> {
                   reader: [reader]
                 # 'quorate certs token' prints the lines of this list.
                 tokens:
-                """.formatted(nodes.stream().map(CertsInitCommand::forYaml).toList());
+                """, nodes.stream().map(CertsInitCommand::forYaml).toList());
     }
 
     private Path file(String name) {

@@ -11,6 +11,7 @@ import io.quorate.statemachine.access.ShardRoles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
@@ -93,7 +94,9 @@ final class CertsTokenCommand implements Callable<Integer> {
                     .map(pattern -> "'" + pattern + "': " + role)
                     .collect(Collectors.joining(", ", "shards: {", "}"));
         }
-        output.print(result, "  - {name: '%s', %s, sha256: '%s'}".formatted(holder, grant, token.sha256()));
+        output.print(
+                result,
+                String.format(Locale.ROOT, "  - {name: '%s', %s, sha256: '%s'}", holder, grant, token.sha256()));
         return ExitCode.OK.status();
     }
 

@@ -41,7 +41,8 @@ public final class MembersCommand extends OnCluster implements Runnable {
         for (MemberStatus status : view.members()) {
             Member member = status.member();
             String state = member.state().name().toLowerCase(Locale.ROOT);
-            lines.add(String.format("%-28s %-22s %-8s %s", member.id(), member.address(), state, accusers(status))
+            lines.add(String.format(
+                            Locale.ROOT, "%-28s %-22s %-8s %s", member.id(), member.address(), state, accusers(status))
                     .stripTrailing());
             Member namesake =
                     member.state() == MemberState.ALIVE ? alive.put(member.id().node(), member) : null;

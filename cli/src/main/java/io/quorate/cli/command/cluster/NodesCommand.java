@@ -15,6 +15,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -71,6 +72,7 @@ public final class NodesCommand extends CommandGroup {
                         ? "member of no shard"
                         : "member of " + String.join(", ", new TreeSet<>(shards));
                 return String.format(
+                        Locale.ROOT,
                         "%-10s %-10s %-22s %-36s %s%s%n",
                         node,
                         zone.isEmpty() ? "-" : zone,

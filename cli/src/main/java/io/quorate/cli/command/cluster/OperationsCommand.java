@@ -8,6 +8,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Parameters;
 public final class OperationsCommand extends CommandGroup {
     private static String headline(OperationStatus operation) {
         return String.format(
+                Locale.ROOT,
                 "%s  %s of %s, %s, started %s%s",
                 operation.id(),
                 operation.kind(),

@@ -12,6 +12,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import java.util.Collections;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Consumer;
 import picocli.CommandLine;
@@ -50,7 +51,12 @@ public final class PeersCommand extends CommandGroup {
             for (Peer peer : leader.peers()) {
                 boolean leads = leader.leads() && peer.id().equals(leader.self());
                 text.append(String.format(
-                        "%-36s %-22s %s%s%n", peer.id(), peer.address(), peer.role(), leads ? ", leads" : ""));
+                        Locale.ROOT,
+                        "%-36s %-22s %s%s%n",
+                        peer.id(),
+                        peer.address(),
+                        peer.role(),
+                        leads ? ", leads" : ""));
             }
             if (shard().equals(ShardId.METADATA)) {
                 MetadataVoters.warn(

@@ -17,6 +17,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogVersions;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -73,6 +74,7 @@ public final class ShardsCommand extends CommandGroup {
             for (Row row : shards) {
                 ShardDescriptor descriptor = row.record().descriptor();
                 text.append(String.format(
+                        Locale.ROOT,
                         "%-20s %-8s version %-4s generation %-4d %-9s %-6s on%s%n",
                         descriptor.shard(),
                         descriptor.application(),

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.ReplicaResult;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,6 +38,7 @@ public final class SnapshotCommand extends CommandGroup {
             Map<String, ReplicaResult<Logged>> taken = ask(admin -> admin.checkpoint(shard()));
             StringBuilder text = new StringBuilder();
             taken.forEach((node, answer) -> text.append(String.format(
+                    Locale.ROOT,
                     "%-10s %s%n",
                     node,
                     answer.reply()

@@ -84,7 +84,7 @@ public final class StatusCommand implements Callable<Integer> {
                         .map(ClusterStatus.Node::name)
                         .findFirst();
                 name.ifPresent(known -> json.put("node", known));
-                lines.add(String.format("%-10s %s", name.orElse("?"), silent.error()));
+                lines.add(String.format(Locale.ROOT, "%-10s %s", name.orElse("?"), silent.error()));
                 describeHealth(status.monitor(), seen -> seen.address().equals(Optional.of(silent.address())), lines);
             }
         }
@@ -124,7 +124,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static void describeVersionNeeds(List<VersionNeed> needs, List<String> lines) {
         if (!needs.isEmpty()) {
-            lines.add(String.format("%nOld apply versions that builds must keep:"));
+            lines.add(String.format(Locale.ROOT, "%nOld apply versions that builds must keep:"));
             needs.stream().limit(SHOWN_PER_CODE).forEach(need -> lines.add("  - " + need.describe()));
             if (needs.size() > SHOWN_PER_CODE) {
                 lines.add("  - and " + (needs.size() - SHOWN_PER_CODE) + " more, which --json lists");
@@ -134,7 +134,7 @@ public final class StatusCommand implements Callable<Integer> {
 
     private static void describeFindings(Code code, List<String> messages, List<String> lines) {
         if (!messages.isEmpty()) {
-            lines.add(String.format("%n%s %s", code.severity, code));
+            lines.add(String.format(Locale.ROOT, "%n%s %s", code.severity, code));
             messages.stream().limit(SHOWN_PER_CODE).forEach(message -> lines.add("  - " + message.replace('\n', ' ')));
             if (messages.size() > SHOWN_PER_CODE) {
                 lines.add("  - and " + (messages.size() - SHOWN_PER_CODE) + " more, which --json lists");
@@ -148,11 +148,15 @@ public final class StatusCommand implements Callable<Integer> {
                 .map(its -> node.cluster().equals(status.cluster()) ? "" : "cluster " + its)
                 .orElse("part of no cluster yet");
         lines.add(String.format(
+                Locale.ROOT,
                 "%-10s %-22s %s",
-                node.node(), node.address(), cluster.isEmpty() ? build(node) : cluster + "  " + build(node)));
+                node.node(),
+                node.address(),
+                cluster.isEmpty() ? build(node) : cluster + "  " + build(node)));
         node.outOfService().ifPresent(why -> lines.add("  PROBLEM: " + why));
         for (ReplicaStatus replica : node.shards()) {
             lines.add(String.format(
+                    Locale.ROOT,
                     "  %-18s %-9s epoch %-5d lsn %-10d %s  %s%s%s%s",
                     replica.shard(),
                     role(replica),

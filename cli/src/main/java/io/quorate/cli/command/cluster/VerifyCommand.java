@@ -60,6 +60,7 @@ public final class VerifyCommand extends OnCluster implements Callable<Integer> 
         StringBuilder text = new StringBuilder(found.shard() + ": " + summary(found));
         for (Replica replica : found.replicas()) {
             text.append(String.format(
+                    Locale.ROOT,
                     "%n  %-10s %-13s %s",
                     replica.node(),
                     replica.result().name().toLowerCase(Locale.ROOT).replace('_', ' '),

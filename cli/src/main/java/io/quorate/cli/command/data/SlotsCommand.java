@@ -11,6 +11,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,6 +56,7 @@ public final class SlotsCommand extends CommandGroup {
             StringBuilder text = new StringBuilder();
             for (SlotInfo slot : slots) {
                 text.append(String.format(
+                        Locale.ROOT,
                         "%-20s %-12s confirmed %d, %s behind, holds back %d bytes%s%n",
                         slot.name(),
                         slot.condition(),

@@ -16,6 +16,7 @@ import io.quorate.wal.stripe.store.Progress;
 import io.quorate.wal.stripe.store.StripedStore;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -87,6 +88,7 @@ public abstract class OnObjects extends OnOneShard {
     static String text(Progress progress, Duration taken) {
         double left = (double) (progress.totalBytes() - progress.doneBytes()) / Math.max(1, progress.doneBytes());
         return String.format(
+                Locale.ROOT,
                 "%s of %s, %d s left; at %s",
                 Amount.size(progress.doneBytes()),
                 Amount.size(progress.totalBytes()),

@@ -51,6 +51,7 @@ final class RaidLocate extends OnObjects implements Runnable {
                     "condition", condition,
                     "movingTo", seat.next().map(next -> next.node().value()).orElse("")));
             text.append(String.format(
+                    Locale.ROOT,
                     "%-10s %s%s%n",
                     seat.place().node(),
                     condition,

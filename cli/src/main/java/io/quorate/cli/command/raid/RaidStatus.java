@@ -77,12 +77,19 @@ final class RaidStatus extends OnObjects implements Callable<Integer> {
             String missing = (file.lost() > 0 ? ", " + file.lost() + " lost" : "")
                     + (file.silent() > 0 ? ", " + file.silent() + " silent" : "");
             text.append(String.format(
+                    Locale.ROOT,
                     "%-40s %10s  %-10s on %d nodes%s%n",
-                    file.name(), Amount.size(file.bytes()), file.redundancy(), file.held(), missing));
+                    file.name(),
+                    Amount.size(file.bytes()),
+                    file.redundancy(),
+                    file.held(),
+                    missing));
         }
-        nodes.forEach((node, held) -> text.append(String.format("node %-10s holds %s%n", node, Amount.size(held))));
+        nodes.forEach((node, held) ->
+                text.append(String.format(Locale.ROOT, "node %-10s holds %s%n", node, Amount.size(held))));
         survey.silent()
-                .forEach((node, why) -> text.append(String.format("node %-10s does not answer: %s%n", node, why)));
+                .forEach((node, why) ->
+                        text.append(String.format(Locale.ROOT, "node %-10s does not answer: %s%n", node, why)));
         return text.toString();
     }
 

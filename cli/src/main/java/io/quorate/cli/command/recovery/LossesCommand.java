@@ -9,6 +9,7 @@ import io.quorate.statemachine.node.TypedAdmin;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -34,6 +35,7 @@ public final class LossesCommand extends CommandGroup {
             List<PossibleLoss> losses = ask(TypedAdmin::possibleLosses);
             String text = losses.stream()
                     .map(loss -> String.format(
+                            Locale.ROOT,
                             "%s  shard %s, %s%n  %s%n",
                             loss.id(),
                             loss.shard(),

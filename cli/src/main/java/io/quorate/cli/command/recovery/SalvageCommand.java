@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -99,6 +100,7 @@ public final class SalvageCommand extends CommandGroup {
 
         private static String describe(SetAsideReplica replica) {
             return String.format(
+                    Locale.ROOT,
                     "%s  shard %s (%s, generation %s) on %s, up to lsn %s%n  %s%n",
                     replica.id(),
                     replica.shard().name(),

@@ -27,6 +27,7 @@ import io.quorate.wal.ship.Compression;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
@@ -223,6 +224,7 @@ public final class StandbyCommand extends CommandGroup {
                     .map(why -> "  PROBLEM: " + why)
                     .orElse("");
             return String.format(
+                    Locale.ROOT,
                     "%-20s %s%s%s, keeps back %d bytes of log; at %s%s",
                     slot.name(),
                     how,

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -58,6 +59,7 @@ public final class WalCommand extends CommandGroup {
         String entries = segment.lastLsn() < segment.firstLsn()
                 ? "no entries"
                 : String.format(
+                        Locale.ROOT,
                         "entries %d to %d, the last of %s, digest %08x",
                         segment.firstLsn(),
                         segment.lastLsn(),
@@ -78,7 +80,7 @@ public final class WalCommand extends CommandGroup {
         json.put("lastLsn", segment.lastLsn());
         json.put("lastTimestampMillis", segment.lastTimestampMillis());
         json.put("sealed", segment.sealed());
-        json.put("digest", String.format("%08x", segment.digest()));
+        json.put("digest", String.format(Locale.ROOT, "%08x", segment.digest()));
         json.put("end", segment.end());
         segment.torn().ifPresent(what -> json.put("torn", what));
         segment.damage().ifPresent(what -> json.put("damage", what));

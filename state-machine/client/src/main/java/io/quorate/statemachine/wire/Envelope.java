@@ -6,6 +6,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 
@@ -83,7 +84,8 @@ final class Envelope {
         Decoder header = new Decoder("message", message.slice(0, HEADER_BYTES));
         int magic = header.i32();
         if (magic != MAGIC) {
-            throw new CorruptFormatException(String.format("message with magic %08x instead of %08x", magic, MAGIC));
+            throw new CorruptFormatException(
+                    String.format(Locale.ROOT, "message with magic %08x instead of %08x", magic, MAGIC));
         }
         int version = header.u8();
         if (version != VERSION) {
@@ -114,7 +116,7 @@ final class Envelope {
         message.slice(HEADER_BYTES, framesLength).addTo(crc);
         if ((int) crc.getValue() != stored) {
             throw new CorruptFormatException(
-                    String.format("message: checksum %08x, computed %08x", stored, (int) crc.getValue()));
+                    String.format(Locale.ROOT, "message: checksum %08x, computed %08x", stored, (int) crc.getValue()));
         }
     }
 }

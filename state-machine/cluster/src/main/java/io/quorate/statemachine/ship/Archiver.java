@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import org.slf4j.Logger;
@@ -279,7 +280,7 @@ final class Archiver extends RetryingSender {
 
     private String logPieceName(Lsn lsn) {
         return ArchiveManifest.logPieceName(
-                String.format("%019d-%s", lsn.value(), unique()),
+                String.format(Locale.ROOT, "%019d-%s", lsn.value(), unique()),
                 source.shard().shipping().applyVersionAfter(Lsn.ZERO));
     }
 
@@ -341,7 +342,11 @@ final class Archiver extends RetryingSender {
         log.info("[{}] the whole state is archived to {}", source.name(), target.place());
         Archive.PieceWriter writer = archive.begin(
                 Kind.STATE,
-                String.format("%019d-%s", source.shard().status().applied().value(), unique()));
+                String.format(
+                        Locale.ROOT,
+                        "%019d-%s",
+                        source.shard().status().applied().value(),
+                        unique()));
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         Copy[] copy = new Copy[1];
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), RECORD.maxBytes(), part -> {

@@ -7,6 +7,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.function.LongConsumer;
 
 /** A checkpoint on disk, to be verified and brought into a live directory. Changes nothing in it. */
@@ -89,7 +90,8 @@ final class CheckpointReader {
             int crc = io.crc32c(path);
             if (crc != expected.crc32c()) {
                 throw StoreErrors.damaged(
-                        path, String.format("has checksum %08x, written was %08x", crc, expected.crc32c()));
+                        path,
+                        String.format(Locale.ROOT, "has checksum %08x, written was %08x", crc, expected.crc32c()));
             }
         } catch (IOException e) {
             throw StoreErrors.failed("reading", path, e);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.scan;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 import java.util.Optional;
 
 /**
@@ -179,8 +180,11 @@ final class TailJudge {
         }
         if (stop instanceof Frame.BadChecksum bad) {
             return String.format(
+                    Locale.ROOT,
                     "an entry of %d bytes has the checksum %08x, its bytes have %08x",
-                    bad.length(), bad.stored(), bad.computed());
+                    bad.length(),
+                    bad.stored(),
+                    bad.computed());
         }
         if (stop instanceof Frame.Unreadable bad) {
             return "an entry of " + bad.length() + " bytes matches its checksum but is no log entry: " + bad.detail();

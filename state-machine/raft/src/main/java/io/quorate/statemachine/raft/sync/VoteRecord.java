@@ -5,6 +5,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.Objects;
 
 /**
@@ -72,7 +73,7 @@ public record VoteRecord(long term, String votedFor) {
         long term = in.getLong(8);
         if (expected != actual || term < 0 || length > MAX_ID_BYTES) {
             throw new CorruptFormatException(
-                    String.format("vote record has checksum %08x, its bytes have %08x", expected, actual));
+                    String.format(Locale.ROOT, "vote record has checksum %08x, its bytes have %08x", expected, actual));
         }
         byte[] id = new byte[length];
         in.get(HEADER_BYTES, id);

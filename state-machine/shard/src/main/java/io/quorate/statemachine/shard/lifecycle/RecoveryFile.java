@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -46,7 +47,7 @@ public final class RecoveryFile {
     }
 
     private static String header(String body) {
-        return MAGIC + String.format("%08x", Bytes.utf8(body).crc32c());
+        return MAGIC + String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c());
     }
 
     public Set<PeerId> lost() {

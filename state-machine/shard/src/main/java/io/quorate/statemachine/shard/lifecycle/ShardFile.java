@@ -24,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -93,7 +94,8 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
     void write(Path directory) throws IOException {
         String body = encode();
         String magic = descriptor.consensus().equals(Consensus.RAFT) ? MAGIC : MAGIC_WITH_ENGINE;
-        String text = magic + String.format("%08x", Bytes.utf8(body).crc32c()) + "\n" + body;
+        String text =
+                magic + String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c()) + "\n" + body;
         DurableFiles.writeAtomically(path(directory), ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -169,7 +171,7 @@ public record ShardFile(ShardDescriptor descriptor, State state, boolean founds,
                     file + " is no shard file of version 1 or 2; is this the data directory of a newer version?");
         }
         String body = text.substring(line + 1);
-        String crc = String.format("%08x", Bytes.utf8(body).crc32c());
+        String crc = String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c());
         if (!crc.equals(text.substring(MAGIC.length(), line))) {
             throw new CorruptFormatException(file + " is damaged: its checksum is not that of its content");
         }

@@ -19,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -83,8 +84,11 @@ public final class EntryMarks implements EntryVerdicts {
         }
         if (mark.checksum() != entry.checksum()) {
             throw new IllegalStateException(String.format(
+                    Locale.ROOT,
                     "entry %s has checksum %08x, but the one to be skipped there has %08x: two histories",
-                    entry.lsn(), entry.checksum(), mark.checksum()));
+                    entry.lsn(),
+                    entry.checksum(),
+                    mark.checksum()));
         }
         return true;
     }
@@ -131,10 +135,11 @@ public final class EntryMarks implements EntryVerdicts {
                     .put("lsn", mark.lsn().value())
                     .put("attempt", mark.attempt())
                     .put("state", mark.state().name())
-                    .put("checksum", String.format("%08x", mark.checksum()));
+                    .put("checksum", String.format(Locale.ROOT, "%08x", mark.checksum()));
         }
         String body = root + "\n";
-        String text = MAGIC + String.format("%08x", Bytes.utf8(body).crc32c()) + "\n" + body;
+        String text =
+                MAGIC + String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c()) + "\n" + body;
         DurableFiles.writeAtomically(file, ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)));
     }
 
@@ -146,7 +151,8 @@ public final class EntryMarks implements EntryVerdicts {
             throw new CorruptFormatException(file + " is no file of marks of version 1; is it of a newer version?");
         }
         String body = text.substring(line + 1);
-        if (!String.format("%08x", Bytes.utf8(body).crc32c()).equals(text.substring(MAGIC.length(), line))) {
+        if (!String.format(Locale.ROOT, "%08x", Bytes.utf8(body).crc32c())
+                .equals(text.substring(MAGIC.length(), line))) {
             throw new CorruptFormatException(file + " is damaged: its checksum is not that of its content; "
                     + "rebuild this peer from the others");
         }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.own.OwnState;
 import io.quorate.wal.log.VersionRange;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Locale;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 
@@ -36,9 +37,10 @@ final class StateBuild {
     private StateBuild() {}
 
     static String of(Application application, OwnState state) {
-        return "apply versions %s, class checksum %08x"
-                .formatted(
-                        new VersionRange(application.oldestVersion(), application.version()),
-                        CHECKSUMS.get(state.getClass()));
+        return String.format(
+                Locale.ROOT,
+                "apply versions %s, class checksum %08x",
+                new VersionRange(application.oldestVersion(), application.version()),
+                CHECKSUMS.get(state.getClass()));
     }
 }
