@@ -2,6 +2,7 @@ package io.quorate.wal.archive;
 
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchivePiece.Kind;
+import io.quorate.wal.io.LocalizedDigits;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
@@ -12,7 +13,9 @@ import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.ship.ShippedState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -61,7 +64,7 @@ public final class Archive {
     }
 
     private static Optional<ArchiveManifest> newest(ArchiveStore store) throws IOException {
-        List<String> versions = store.list(MANIFESTS);
+        List<String> versions = manifestNames(store);
         if (versions.isEmpty()) {
             return Optional.empty();
         }
@@ -72,6 +75,20 @@ public final class Archive {
         } catch (CorruptFormatException | NumberFormatException e) {
             throw new ArchiveDamagedException(name, e.getMessage());
         }
+    }
+
+    /** Returns the names of the manifests, oldest first. Their digits may be {@link LocalizedDigits}. */
+    private static List<String> manifestNames(ArchiveStore store) throws IOException {
+        return store.list(MANIFESTS).stream()
+                .sorted(Comparator.comparing(LocalizedDigits::toAscii))
+                .toList();
+    }
+
+    /** Returns the name under which an object is listed, which differs if it has {@link LocalizedDigits}. */
+    private static Optional<String> storedName(String name, List<String> listed) {
+        return listed.stream()
+                .filter(stored -> LocalizedDigits.toAscii(stored).equals(name))
+                .findFirst();
     }
 
     private static String manifestName(long version) {
@@ -184,12 +201,13 @@ public final class Archive {
         checkPresent();
         unnamed.clear(); // whatever is answered, the manifest may be there
         if (store.putIfAbsent(name, next.encode())) {
-            List<String> versions = store.list(MANIFESTS);
+            List<String> versions = manifestNames(store);
             boolean elsewhere = versions.size() < Math.min(2, next.version()); // than its predecessor
             if (!elsewhere && versions.get(versions.size() - 1).equals(name)) {
                 manifest = next;
                 if (next.version() > KEPT_MANIFESTS) {
-                    remove(manifestName(next.version() - KEPT_MANIFESTS));
+                    storedName(manifestName(next.version() - KEPT_MANIFESTS), versions)
+                            .ifPresent(this::remove);
                 }
                 return true;
             }
@@ -299,7 +317,7 @@ public final class Archive {
             }
         }
         return store.list("").stream()
-                .filter(name -> !name.startsWith(MANIFESTS) && !named.contains(name))
+                .filter(name -> !name.startsWith(MANIFESTS) && !named.contains(LocalizedDigits.toAscii(name)))
                 .toList();
     }
 
@@ -350,7 +368,18 @@ public final class Archive {
     private List<Bytes> slicesOf(String name) throws IOException {
         try {
             return SlicedStore.get(store, name);
-        } catch (java.nio.file.NoSuchFileException e) {
+        } catch (NoSuchFileException e) {
+            return slicesUnderLocalizedName(name);
+        }
+    }
+
+    private List<Bytes> slicesUnderLocalizedName(String name) throws IOException {
+        try {
+            // Only the objects of a state were ever stored with such digits and named in a manifest.
+            List<String> siblings =
+                    name.startsWith("state/") ? store.list(name.substring(0, name.lastIndexOf('/') + 1)) : List.of();
+            return SlicedStore.get(store, storedName(name, siblings).orElseThrow(() -> new NoSuchFileException(name)));
+        } catch (NoSuchFileException e) {
             throw new ArchiveDamagedException(name, "it is not there");
         }
     }

@@ -1,6 +1,7 @@
 package io.quorate.wal.archive;
 
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.io.LocalizedDigits;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
 import java.io.BufferedInputStream;
@@ -38,8 +39,8 @@ public final class DirectoryArchiveStore implements SlicedStore {
     }
 
     private Path path(String name) {
-        ArchivePiece.checkName(name);
-        return root.resolve(name);
+        ArchivePiece.checkName(LocalizedDigits.toAscii(name));
+        return LocalizedDigits.resolve(root, name);
     }
 
     @Override
@@ -49,6 +50,7 @@ public final class DirectoryArchiveStore implements SlicedStore {
 
     @Override
     public boolean putSlices(String name, List<Bytes> slices) throws IOException {
+        ArchivePiece.checkName(name);
         Path target = path(name);
         DurableFiles.createDirectories(target.getParent());
         if (Files.exists(target)) {
@@ -111,7 +113,7 @@ public final class DirectoryArchiveStore implements SlicedStore {
     private static void collect(Path directory, String above, String prefix, List<String> names) throws IOException {
         try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
             for (Path child : children) {
-                String name = above + child.getFileName();
+                String name = above + LocalizedDigits.nameOf(child);
                 if ((name.startsWith(prefix) || prefix.startsWith(name + "/"))
                         && !name.startsWith(above + UNFINISHED)) {
                     visit(child, name, prefix, names);

@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 record DiskDirectory(Path path, LongConsumer synced) implements Directory {
     @Override
     public Path pathOf(String name) {
-        return path.resolve(name);
+        return LocalizedDigits.resolve(path, name);
     }
 
     @Override
     public List<String> names() throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.filter(Files::isRegularFile)
-                    .map(file -> file.getFileName().toString())
+                    .map(LocalizedDigits::nameOf)
                     .sorted()
                     .toList();
         }

@@ -8,6 +8,7 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 
 /**
@@ -35,10 +36,14 @@ public record EntryPosition(Lsn segment, int offset, int bytes) {
     /**
      * Opens the segment's file, which the caller must close.
      *
-     * @throws java.nio.file.NoSuchFileException if the segment was deleted
+     * @throws NoSuchFileException if the segment was deleted
      */
     public BlockFile open(Directory directory) throws IOException {
-        return directory.open(SegmentFormat.nameOf(segment.value()));
+        try {
+            return directory.open(SegmentFormat.nameOf(segment.value()));
+        } catch (NoSuchFileException perhapsLocalized) {
+            return directory.open(SegmentFiles.nameOf(directory, segment.value()));
+        }
     }
 
     /**

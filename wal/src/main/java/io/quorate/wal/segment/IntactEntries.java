@@ -33,7 +33,7 @@ public final class IntactEntries {
 
     /** Reads all segments in a directory. */
     public static void read(Directory directory, Visitor visitor) throws IOException {
-        List<String> names = LogCheck.segments(directory);
+        List<String> names = SegmentFiles.list(directory);
         for (int i = 0; i < names.size(); i++) {
             long last = i + 1 < names.size() ? SegmentFormat.firstLsnOf(names.get(i + 1)) - 1 : LogGap.UNKNOWN;
             try (BlockFile file = directory.open(names.get(i))) {

@@ -30,7 +30,7 @@ public final class LogCheck {
      */
     public static Optional<LogIdentity> run(Directory directory, Consumer<SegmentReport> reports) throws IOException {
         LogCheck check = new LogCheck(directory);
-        List<String> names = segments(directory);
+        List<String> names = SegmentFiles.list(directory);
         long newest = NewestSegment.read(directory);
         boolean endsEarly = newest > 0;
         for (int i = 0; i < names.size(); i++) {
@@ -64,7 +64,7 @@ public final class LogCheck {
      */
     public static void scrub(Directory directory, LongConsumer bytesRead) throws IOException {
         LogCheck check = new LogCheck(directory);
-        List<String> names = segments(directory);
+        List<String> names = SegmentFiles.list(directory);
         for (int i = 0; i + 1 < names.size(); i++) {
             SegmentReport report;
             try {
@@ -79,10 +79,6 @@ public final class LogCheck {
             }
             bytesRead.accept(report.bytes());
         }
-    }
-
-    static List<String> segments(Directory directory) throws IOException {
-        return directory.names().stream().filter(SegmentFormat::isSegment).toList();
     }
 
     private SegmentReport segment(String name, boolean isLast) throws IOException {

@@ -41,7 +41,7 @@ public final class LogDump {
     public static void run(Directory directory, Lsn from, Instant since, Predicate<LogEntry> visitor)
             throws IOException {
         LogDump dump = new LogDump(directory, from.value(), since, visitor);
-        List<String> names = LogCheck.segments(directory);
+        List<String> names = SegmentFiles.list(directory);
         for (int i = 0; i < names.size(); i++) {
             boolean isLast = i == names.size() - 1;
             boolean isBefore = !isLast && SegmentFormat.firstLsnOf(names.get(i + 1)) <= from.value();

@@ -52,8 +52,8 @@ final class LogOpening {
 
     private Opened open() throws IOException {
         directory.sync(); // a killed process may have left names that are not durable
-        List<String> names =
-                directory.names().stream().filter(SegmentFormat::isSegment).toList();
+        mended.addAll(SegmentFiles.renameLocalized(directory));
+        List<String> names = SegmentFiles.list(directory);
         for (int i = 0; i < names.size(); i++) {
             Optional<Opened> open = openSegment(names.get(i), i == 0, i == names.size() - 1);
             if (open.isPresent()) {

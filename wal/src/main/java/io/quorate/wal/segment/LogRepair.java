@@ -83,7 +83,7 @@ public final class LogRepair {
 
     private static LogRepair plan(Directory directory, List<SegmentReport> segments, int damaged, long checkpoint)
             throws IOException {
-        int size = LogCheck.segments(directory).size(); // without a newest one that is missing
+        int size = SegmentFiles.list(directory).size(); // without a newest one that is missing
         if (size == 0) {
             return anew(directory, segments, checkpoint);
         }
@@ -155,6 +155,7 @@ public final class LogRepair {
      * @return names of the files that now hold what was taken out
      */
     public List<String> apply() throws IOException {
+        SegmentFiles.renameLocalized(directory);
         if (!toSeal.isEmpty()) {
             for (SegmentReport segment : toSeal) {
                 seal(segment);
@@ -168,16 +169,16 @@ public final class LogRepair {
         if (to < segments.size()) {
             NewestSegment.write(directory, to == 0 ? 0 : segments.get(to - 1).firstLsn());
         }
-        for (int i = LogCheck.segments(directory).size() - 1; i >= to; i--) {
-            setAside(segments.get(i).file());
+        for (int i = SegmentFiles.list(directory).size() - 1; i >= to; i--) {
+            setAside(fileOf(segments.get(i)));
         }
         for (int i = 0; i < from; i++) {
-            setAside(segments.get(i).file());
+            setAside(fileOf(segments.get(i)));
         }
         if (from < to && segments.get(to - 1).damage().isPresent()) {
             SegmentReport broken = segments.get(to - 1);
             keepTail(broken);
-            try (BlockFile file = directory.open(broken.file())) {
+            try (BlockFile file = directory.open(fileOf(broken))) {
                 OpenSegment.cut(file, broken.end());
             }
         }
@@ -185,7 +186,7 @@ public final class LogRepair {
     }
 
     private void seal(SegmentReport segment) throws IOException {
-        try (BlockFile file = directory.open(segment.file())) {
+        try (BlockFile file = directory.open(fileOf(segment))) {
             SegmentContents contents = new SegmentContents(SegmentSummary.before(segment.firstLsn()));
             SegmentScan.read(file, segment.end(), contents);
             OpenSegment.seal(file, contents.footer());
@@ -193,25 +194,20 @@ public final class LogRepair {
     }
 
     private void setAside(String name) throws IOException {
-        String aside = unused(ASIDE + name);
+        String aside = SegmentFiles.unused(directory, ASIDE + name);
         directory.rename(name, aside);
         directory.sync();
         kept.add(aside);
     }
 
-    /** What an earlier repair has kept stays. */
-    private String unused(String name) throws IOException {
-        List<String> taken = directory.names();
-        String unused = name;
-        for (int i = 2; taken.contains(unused); i++) {
-            unused = name + "-" + i;
-        }
-        return unused;
+    /** Returns the name that a segment has after {@link SegmentFiles#renameLocalized}. */
+    private static String fileOf(SegmentReport segment) {
+        return SegmentFormat.nameOf(segment.firstLsn());
     }
 
     private void keepTail(SegmentReport broken) throws IOException {
-        String name = unused(ASIDE + broken.file() + "-from-" + broken.end());
-        try (BlockFile source = directory.open(broken.file());
+        String name = SegmentFiles.unused(directory, ASIDE + fileOf(broken) + "-from-" + broken.end());
+        try (BlockFile source = directory.open(fileOf(broken));
                 BlockFile copy = directory.create(name)) {
             for (long at = broken.end(); at < broken.bytes(); at += COPY_BYTES) {
                 byte[] part = source.read(at, (int) Math.min(COPY_BYTES, broken.bytes() - at));

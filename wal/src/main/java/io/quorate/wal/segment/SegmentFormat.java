@@ -66,10 +66,10 @@ public final class SegmentFormat {
         return Long.parseLong(name.substring(0, DIGITS));
     }
 
-    /** Whether a file is a segment, by its name. */
+    /** Whether a file is a segment, by its name. {@link SegmentFiles} says why its digits need not be ASCII. */
     static boolean isSegment(String name) {
         return name.length() == DIGITS + SUFFIX.length()
                 && name.endsWith(SUFFIX)
-                && name.chars().limit(DIGITS).allMatch(c -> c >= '0' && c <= '9');
+                && name.chars().limit(DIGITS).allMatch(Character::isDigit);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.ArchivePiece.Kind;
+import io.quorate.wal.io.ArabicNames;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
@@ -88,6 +89,27 @@ class ArchiveTest {
         assertThatThrownBy(() -> old.begin(Kind.LOG, "c").put(log(1, 2))).hasMessageContaining("there already");
         old.abandon();
         assertThat(store().list("log/")).contains("log/c");
+    }
+
+    @Test
+    void namesWithLocalizedDigitsAreReadAndContinued() throws IOException {
+        ArchiveStore store = new DirectoryArchiveStore(directory);
+        Archive written = Archive.open(store, SHARD, "kv");
+        assertThat(addState(written, "a", 5)).isTrue();
+        for (String name : store.list("")) {
+            ArabicNames.rename(directory.resolve(name));
+        }
+        Archive archive = Archive.find(store).orElseThrow();
+        assertThat(archive.manifest()).isEqualTo(written.manifest());
+        List<LogRecord> records = new ArrayList<>();
+        archive.read(archive.manifest().pieces().get(0), records::add);
+        assertThat(records).hasSize(2);
+        assertThat(archive.strays()).isEmpty();
+        for (int lsn = 6; lsn < 14; lsn++) {
+            assertThat(addLog(archive, "l" + lsn, lsn, lsn)).isTrue();
+            assertThat(Archive.find(store).orElseThrow().manifest().end()).isEqualTo(new Lsn(lsn));
+        }
+        assertThat(store.list("manifest/")).hasSize(8).allMatch(name -> name.matches("manifest/[0-9]+"));
     }
 
     @Test

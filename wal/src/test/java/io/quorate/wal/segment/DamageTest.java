@@ -36,7 +36,7 @@ class DamageTest {
     void aChangedBitOfTheOpenSegmentIsRefusedAfterACloseAndAfterAKill() throws IOException {
         for (boolean closed : new boolean[] {true, false}) {
             SimulatedDisk intact = written(closed);
-            List<String> names = LogCheck.segments(intact);
+            List<String> names = SegmentFiles.list(intact);
             String name = names.get(names.size() - 1);
             int end = endOfEntries(intact);
             assertThat(end).isGreaterThan(SegmentFormat.ENTRIES);
@@ -125,7 +125,7 @@ class DamageTest {
                 }
             } catch (SimulatedDisk.PowerLoss lost) {
                 SimulatedDisk found = disk.afterPowerLoss(random);
-                List<String> names = LogCheck.segments(found);
+                List<String> names = SegmentFiles.list(found);
                 String name = names.get(names.size() - 1);
                 if (found.contentOf(name).length > SegmentFormat.ENTRIES + 3000) {
                     found.flip(name, SegmentFormat.ENTRIES + 100);

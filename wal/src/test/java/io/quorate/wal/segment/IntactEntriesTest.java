@@ -101,7 +101,7 @@ class IntactEntriesTest {
     @Test
     void aDamagedFooterHidesNothingAndADeletedSegmentIsNamed() throws IOException {
         SimulatedDisk disk = DamageTest.written(true);
-        List<String> segments = LogCheck.segments(disk);
+        List<String> segments = SegmentFiles.list(disk);
         disk.flip(segments.get(0), disk.contentOf(segments.get(0)).length - 1);
         assertThat(Found.in(disk).entries).hasSize(100);
         assertThat(Found.in(disk).gaps).isEmpty();

@@ -300,7 +300,7 @@ class SegmentedLogTest {
         }
         assertThat(one.names()).hasSizeGreaterThan(5).isEqualTo(other.names());
         for (String name :
-                LogCheck.segments(one).subList(0, LogCheck.segments(one).size() - 1)) {
+                SegmentFiles.list(one).subList(0, SegmentFiles.list(one).size() - 1)) {
             assertThat(one.contentOf(name)).as(name).isEqualTo(other.contentOf(name));
         }
     }
