@@ -96,6 +96,9 @@ class ArchitectureTest {
     static final ArchTests ownershipRules = ArchTests.in(OwnershipRulesTest.class);
 
     @ArchTest
+    static final ArchTests jvmDefaults = ArchTests.in(JvmDefaultsTest.class);
+
+    @ArchTest
     static final ArchRule modulesDependInOneDirection = layeredArchitecture()
             .consideringOnlyDependenciesInLayers()
             .layer("topology")
