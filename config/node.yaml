@@ -26,13 +26,13 @@ dataDirectory: ../data/n1
 # Jars with your own applications; a directory stands for an application's jar together with its libraries. Every node needs them.
 # applications: [inventory.jar]
 
-# Where the HTTP API, the topology page, /metrics, /health and /ready are served; left out, they are not.
+# Where the HTTP API, the topology page, /metrics and the health checks are served; left out, they are not.
 http: 127.0.0.1:7101
 
 # Further names that HTTP accepts in the Host header, such as that of a load balancer.
 # httpHosts: [db.example.org]
 
-# A port for only /health and /ready. It uses the tls section, but never asks for a client certificate.
+# A port for only /health, /ready and /serving. It uses the tls section, but never asks for a client certificate.
 # probes: 127.0.0.1:7201
 
 # File with a key of 32 bytes or more that this cluster and another one share, so that standbys can be reached over HTTP

@@ -88,7 +88,7 @@ public final class QuorateServer implements AutoCloseable {
     private QuorateServer(ServerBuilder settings) {
         this.name = settings.node.node();
         this.drainTimeout = settings.drainTimeout;
-        this.health = new HealthCheck(name);
+        this.health = new HealthCheck(name, api::recentStatus);
         this.usage = new UsageMetrics(settings.node.dataDirectory(), threads);
         this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty, Optional.of(usage));
     }
@@ -254,6 +254,14 @@ public final class QuorateServer implements AutoCloseable {
     /** Returns whether {@code /ready} would succeed now. It works without HTTP, too. */
     public boolean isReady() {
         return health.look().ready();
+    }
+
+    /**
+     * Returns whether {@code /serving} would succeed now: the node is ready, apart from shards that are down on all nodes. Use it to
+     * decide whether the node gets requests. If a replica is not ready, it asks the other nodes, and waits up to 300 ms for them.
+     */
+    public boolean isServing() {
+        return health.serves(health.look()).join();
     }
 
     /** Stops being ready, hands leadership over and answers accepted requests within the drain timeout, and stops. Idempotent. */

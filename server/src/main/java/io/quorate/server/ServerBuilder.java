@@ -62,7 +62,7 @@ public final class ServerBuilder {
     }
 
     /**
-     * Serves only {@code /health} and {@code /ready}, without details, on a port of their own. It follows the rules of {@link #http},
+     * Serves only the health checks, without details, on a port of their own. It follows the rules of {@link #http},
      * but never asks for a client certificate.
      */
     public ServerBuilder probes(String hostAndPort) {

@@ -57,6 +57,7 @@ class HttpAccessTest {
     private static final String TABLE = """
             anyone GET /health
             anyone GET /ready
+            anyone GET /serving
             anyone GET /
             anyone GET /ui
             anyone GET /ui/

@@ -86,6 +86,7 @@ class NodeHttpServerTest {
         assertThat(get("/health").statusCode()).isEqualTo(200);
         assertThat(get("/ready").statusCode()).isEqualTo(503);
         assertThat(get("/ready").body()).contains("\"phase\":\"starting\"");
+        assertThat(get("/serving").statusCode()).isEqualTo(503);
         health.watch(N1, Optional::empty);
         assertThat(get("/ready").body()).contains("\"phase\":\"not-in-a-cluster\"");
         health.watch(N1, () -> Optional.of(new NothingServed()));
@@ -96,7 +97,9 @@ class NodeHttpServerTest {
         assertThat(json.get("node").asText()).isEqualTo("n1");
         assertThat(json.get("phase").asText()).isEqualTo("serving");
         assertThat(json.get("shards").size()).isZero();
+        assertThat(get("/serving").statusCode()).isEqualTo(200);
         health.drain();
+        assertThat(get("/serving").statusCode()).isEqualTo(503);
         assertThat(get("/ready").body()).contains("\"phase\":\"draining\"");
     }
 

@@ -18,6 +18,7 @@ import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -300,6 +301,15 @@ public final class ClusterApi implements NodeModule {
             return gateway().findings();
         } catch (HttpProblem | RejectedExecutionException notServing) {
             return Optional.empty();
+        }
+    }
+
+    /** Asks all nodes for their status without blocking. The result is empty while this node does not serve. */
+    public CompletableFuture<Optional<ClusterStatus>> recentStatus() {
+        try {
+            return gateway().recentStatus();
+        } catch (HttpProblem | RejectedExecutionException notServing) {
+            return CompletableFuture.completedFuture(Optional.empty());
         }
     }
 

@@ -14,6 +14,7 @@ import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.kv.client.KvClient;
@@ -46,7 +47,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/** The connections through which the routes reach the cluster. Thread-safe; its methods block, except {@link #target}. */
+/** The connections through which the routes reach the cluster. Thread-safe; its methods block, except those that return a future. */
 final class ClusterGateway implements AutoCloseable {
     private static final Duration KEY_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
@@ -101,7 +102,12 @@ final class ClusterGateway implements AutoCloseable {
                 .find(ShardId.METADATA)
                 .map(HostedShard::status)
                 .filter(metadata -> metadata.leads() || metadata.leader().isEmpty())
-                .flatMap(metadata -> survey.findings());
+                .flatMap(metadata -> survey.recent().join())
+                .map(ClusterStatus::findings);
+    }
+
+    CompletableFuture<Optional<ClusterStatus>> recentStatus() {
+        return survey.recent();
     }
 
     /** Returns a topology that is not shared with earlier requests, as the basis of a change. */

@@ -15,7 +15,6 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
-import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.service.AdminError;
@@ -58,7 +57,7 @@ final class TopologySurvey implements AutoCloseable {
 
     private final AtomicBoolean invalid = new AtomicBoolean(true);
     private volatile Set<String> discovered = Set.of();
-    private final AtomicReference<Optional<List<ClusterFinding>>> scraped = new AtomicReference<>(Optional.empty());
+    private final AtomicReference<Optional<ClusterStatus>> scraped = new AtomicReference<>(Optional.empty());
 
     /** Guarded by {@link #scraped}. */
     private CompletableFuture<Void> scrape = CompletableFuture.completedFuture(null);
@@ -191,20 +190,19 @@ final class TopologySurvey implements AutoCloseable {
         return copy.map(MetadataCopy::revision).orElse(MetadataCopy.Revision.NONE);
     }
 
-    /** Returns the findings for a scrape, which a silent node must not hold up: if the survey is slow, those of the previous one. */
-    Optional<List<ClusterFinding>> findings() {
+    /** Returns the status for a scrape or a probe, which a silent node must not hold up: if the survey is slow, the previous one. */
+    CompletableFuture<Optional<ClusterStatus>> recent() {
         CompletableFuture<Void> survey;
         synchronized (scraped) {
             if (scrape.isDone()) {
                 scrape = CompletableFuture.supplyAsync(() -> askNodes(new HashMap<>()), threads)
-                        .handle((status, failure) -> Optional.ofNullable(status).map(ClusterStatus::findings))
+                        .handle((status, failure) -> Optional.ofNullable(status))
                         .thenAccept(scraped::set);
             }
             survey = scrape.copy();
         }
-        survey.completeOnTimeout(null, RepeatedCall.WAIT_NANOS, TimeUnit.NANOSECONDS)
-                .join();
-        return scraped.get();
+        return survey.completeOnTimeout(null, RepeatedCall.WAIT_NANOS, TimeUnit.NANOSECONDS)
+                .thenApply(ended -> scraped.get());
     }
 
     private Optional<PlannerReport> askPlanner(String address, boolean changed) {

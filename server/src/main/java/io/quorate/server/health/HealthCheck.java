@@ -1,6 +1,7 @@
 package io.quorate.server.health;
 
 import io.quorate.statemachine.authority.Ruling;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.raft.RatisShardHost;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,12 +27,19 @@ public final class HealthCheck {
     private static final Logger log = LoggerFactory.getLogger(HealthCheck.class);
 
     private final NodeId node;
+    private final Supplier<CompletableFuture<Optional<ClusterStatus>>> survey;
     private volatile Optional<Watched> watched = Optional.empty();
     private volatile boolean draining;
 
     /** Of a node that is starting. */
     public HealthCheck(NodeId node) {
+        this(node, () -> CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** @param survey asks the other nodes without blocking; its result is empty if they cannot be asked */
+    public HealthCheck(NodeId node, Supplier<CompletableFuture<Optional<ClusterStatus>>> survey) {
         this.node = Objects.requireNonNull(node, "node");
+        this.survey = Objects.requireNonNull(survey, "survey");
     }
 
     /**
@@ -89,6 +98,15 @@ public final class HealthCheck {
         Optional<String> problem = watched.flatMap(w -> w.problem().get());
         NodePhase phase = problem.isPresent() ? NodePhase.OUT_OF_SERVICE : phase();
         return new NodeHealth(node, peer(), phase, answers, unreadable, problem);
+    }
+
+    /** Tells whether the node is ready apart from shards that are down. It asks other nodes only if a replica is not ready. */
+    public CompletableFuture<Boolean> serves(NodeHealth now) {
+        if (now.ready() || now.phase() != NodePhase.SERVING) {
+            return CompletableFuture.completedFuture(now.ready());
+        }
+        return survey.get()
+                .thenApply(cluster -> cluster.isPresent() && !draining && ServingRule.passes(now, cluster.get()));
     }
 
     /** A shard that is being removed does not count, or its removal would take all of its nodes out of a load balancer. */

@@ -162,7 +162,7 @@ final class Dispatcher {
                     404,
                     "UNKNOWN_ROUTE",
                     "no route " + path
-                            + "; the 'http' port has /metrics, /health, /ready and the routes in /api/v1/openapi.json");
+                            + "; the 'http' port has /metrics, /health, /ready, /serving and the routes in /api/v1/openapi.json");
         }
         String methods = String.join(", ", allowed);
         HttpProblem problem =

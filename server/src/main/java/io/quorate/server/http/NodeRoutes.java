@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** The routes that a node answers by itself, even while it starts. */
@@ -48,7 +49,21 @@ public final class NodeRoutes {
     private static List<HttpRoute> probes(HealthCheck health, Predicate<HttpCall> detailed) {
         return List.of(
                 HttpRoute.open("/health", call -> probe(health.look(), NodeHealth::healthy, detailed.test(call))),
-                HttpRoute.open("/ready", call -> probe(health.look(), NodeHealth::ready, detailed.test(call))));
+                HttpRoute.open("/ready", call -> probe(health.look(), NodeHealth::ready, detailed.test(call))),
+                new HttpRoute(
+                        "GET",
+                        "/serving",
+                        Optional.empty(),
+                        Lane.UNLIMITED,
+                        Set.of(),
+                        true,
+                        false,
+                        call -> serving(health, detailed.test(call))));
+    }
+
+    private static CompletableFuture<HttpReply> serving(HealthCheck health, boolean detailed) {
+        NodeHealth now = health.look();
+        return health.serves(now).thenApply(passes -> probe(now, judged -> passes, detailed));
     }
 
     private static HttpReply probe(NodeHealth now, Predicate<NodeHealth> passes, boolean detailed) {

@@ -30,6 +30,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -176,6 +177,18 @@ class ReadinessTest {
         append(MANY);
         awaitNotReady(behind, " entries behind: applied ");
         assertThat(isReady(leader())).isTrue();
+        awaitServing(behind, 503);
+
+        // With a second such replica the shard is down, which is no reason to keep requests away from its nodes.
+        String second = Stream.of("n1", "n2", "n3")
+                .filter(node -> !node.equals(behind) && !node.equals(leader()))
+                .findFirst()
+                .orElseThrow();
+        held.add(second);
+        append(1);
+        awaitNotReady(second, "apply hangs: entries up to ");
+        List.of("n1", "n2", "n3").forEach(node -> awaitServing(node, 200));
+        assertThat(isReady(behind)).isFalse();
         held.clear();
         awaitReady(behind);
     }
@@ -236,6 +249,14 @@ class ReadinessTest {
         assertThat(get(alone, "/health").statusCode())
                 .as("nothing is wrong with itself")
                 .isEqualTo(200);
+        awaitServing(alone, 503);
+    }
+
+    private void awaitServing(String node, int status) {
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> {
+            HttpResponse<String> page = get(node, "/serving");
+            assertThat(page.statusCode()).as(page.body()).isEqualTo(status);
+        });
     }
 
     private HttpResponse<String> get(String node, String path) {

@@ -12,6 +12,9 @@ import org.slf4j.LoggerFactory;
 final class SystemdReadiness {
     private static final Logger log = LoggerFactory.getLogger(SystemdReadiness.class);
     private static final long CHECK_MILLIS = 200;
+    /** Only one check in ten seconds asks the other nodes, so that elections can end before a shard counts as down. */
+    private static final int CHECKS_PER_SURVEY = 50;
+
     private static final long SEND_SECONDS = 10;
 
     private SystemdReadiness() {}
@@ -25,7 +28,9 @@ final class SystemdReadiness {
             return;
         }
         String shown = "";
-        while (!server.isReady() && server.node().identity().cluster().isPresent()) {
+        for (long check = 1;
+                !isReady(server, check) && server.node().identity().cluster().isPresent();
+                check++) {
             String status = server.node().problem().orElse("waiting until every shard has a leader and has caught up");
             if (!status.equals(shown)) {
                 send("--status=" + status.replace('\n', ' '));
@@ -36,6 +41,10 @@ final class SystemdReadiness {
             }
         }
         send("--ready", "--status=");
+    }
+
+    private static boolean isReady(QuorateServer server, long check) {
+        return check % CHECKS_PER_SURVEY == 0 ? server.isServing() : server.isReady();
     }
 
     private static void send(String... arguments) throws InterruptedException {
