@@ -72,6 +72,7 @@ kind: Service
 metadata:
   name: quorate-client
 spec:
+  type: ClusterIP
   selector: {app.kubernetes.io/name: quorate}
   ports:
     - {name: https, port: 7101}
@@ -95,7 +96,8 @@ spec:
     matchLabels: {app.kubernetes.io/name: quorate}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: quorate}
+      labels:
+        app.kubernetes.io/name: quorate
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
@@ -113,6 +115,13 @@ spec:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: quorate}
+      topologySpreadConstraints:
+        - labelSelector:
+            matchLabels:
+              app.kubernetes.io/name: quorate
+          maxSkew: 1
+          topologyKey: topology.kubernetes.io/zone
+          whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: quorate
           image: "quorate:0.6.0"
@@ -136,7 +145,7 @@ spec:
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             # A new pod has a new IP address, so neither gRPC nor the JVM may cache the old one for long. Each has its own property.
             - name: QUORATE_JAVA_OPTS
-              value: -Xmx1g -XX:MaxDirectMemorySize=1g -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2
+              value: "-Xmx1g -XX:MaxDirectMemorySize=1g -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2"
             # These are for commands that are run with kubectl exec.
             - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.cluster.local }
             - {name: QUORATE_SERVER, value: "quorate-0.$(DOMAIN):7001,quorate-1.$(DOMAIN):7001,quorate-2.$(DOMAIN):7001"}
@@ -151,8 +160,9 @@ spec:
             tcpSocket: {port: probes}
             periodSeconds: 2
             failureThreshold: 150
+          # /ready fails on all pods of a shard that is down, which would take the other shards out of the client service.
           readinessProbe:
-            httpGet: {path: /ready, port: probes, scheme: HTTPS}
+            httpGet: {path: /serving, port: probes, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 3
           # /health fails when one replica needs an operator. A restart would not cure that, and would disturb all other shards.
@@ -162,11 +172,8 @@ spec:
             failureThreshold: 6
           # The worst case is the heap, the direct buffers, 1.7 times the node's 'memory', and half a GiB for the JVM itself.
           resources:
-            limits:
-              memory: 4Gi
-            requests:
-              cpu: "1"
-              memory: 4Gi
+            limits: {memory: 4Gi}
+            requests: {cpu: "1", memory: 4Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -6,6 +6,19 @@
 {{- fail (printf "settings.%s is not allowed, because the chart writes that key; see its values" .) }}
 {{- end }}
 {{- end }}
+{{- /* Helm would merge a default in values.yaml with the user's roles, and so keep an operator that they omit. */}}
+{{- $roles := dict "certificates" (dict "operator" (list "operator")) }}
+{{- if hasKey .Values "roles" }}
+{{- $roles = .Values.roles | default dict }}
+{{- end }}
+{{- $certificates := dict "node" (list "quorate-node") }}
+{{- range $role, $names := $roles.certificates }}
+{{- if $names }}
+{{- $_ := set $certificates $role $names }}
+{{- else if eq $role "node" }}
+{{- fail "roles.certificates.node is empty, but it must list the common name of the pods' certificate" }}
+{{- end }}
+{{- end }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -52,9 +65,9 @@ data:
     {{- end }}
   access.yaml: |
     certificates:
-      {{- toYaml .Values.roles.certificates | nindent 6 }}
+      {{- toYaml $certificates | nindent 6 }}
     # 'quorate certs token' prints the lines of this list.
     tokens:
-      {{- with .Values.roles.tokens }}
+      {{- with $roles.tokens }}
       {{- toYaml . | nindent 6 }}
       {{- end }}

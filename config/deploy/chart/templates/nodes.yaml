@@ -1,3 +1,14 @@
+{{- include "quorate.checkHeap" . }}
+{{- include "quorate.checkDrain" . }}
+{{- range .Values.extraEnv }}
+{{- if has .name (list "POD" "NAMESPACE" "DOMAIN" "QUORATE_JAVA_OPTS" "QUORATE_SERVER" "QUORATE_TLS_CA" "QUORATE_TLS_CERT" "QUORATE_TLS_KEY") }}
+{{- fail (printf "extraEnv may not set %s, because the chart sets it; JVM options belong in jvmOptions" .name) }}
+{{- end }}
+{{- end }}
+{{- if hasKey (.Values.podLabels | default dict) "app.kubernetes.io/name" }}
+{{- fail "podLabels may not set app.kubernetes.io/name, because the services select the pods by it" }}
+{{- end }}
+{{- $account := .Values.serviceAccount | default dict }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -15,27 +26,62 @@ spec:
     matchLabels: {app.kubernetes.io/name: quorate}
   template:
     metadata:
-      labels: {app.kubernetes.io/name: quorate}
+      labels:
+        app.kubernetes.io/name: quorate
+        {{- with .Values.podLabels }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+      {{- with .Values.podAnnotations }}
+      annotations:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
     spec:
-      automountServiceAccountToken: false
+      {{- if or $account.create $account.name }}
+      serviceAccountName: {{ $account.name | default "quorate" | quote }}
+      {{- end }}
+      automountServiceAccountToken: {{ $account.automountToken | default false }}
       enableServiceLinks: false
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: {{ include "quorate.gracePeriod" . }}
+      {{- range $key := list "imagePullSecrets" "nodeSelector" "tolerations" "priorityClassName" }}
+      {{- with get $.Values $key }}
+      {{- toYaml (dict $key .) | nindent 6 }}
+      {{- end }}
+      {{- end }}
       securityContext:
+        {{- if hasKey .Values "podSecurityContext" }}
+        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+        {{- else }}
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
+        {{- end }}
       affinity:
+        {{- if hasKey .Values "affinity" }}
+        {{- toYaml .Values.affinity | nindent 8 }}
+        {{- else }}
         podAntiAffinity:
           requiredDuringSchedulingIgnoredDuringExecution:
             - topologyKey: kubernetes.io/hostname
               labelSelector:
                 matchLabels: {app.kubernetes.io/name: quorate}
+        {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- range . }}
+        {{- /* A constraint without a selector would count no pods, and so spread nothing. */}}
+        {{- $selector := .labelSelector | default (dict "matchLabels" (dict "app.kubernetes.io/name" "quorate")) }}
+        {{- toYaml (list (set (deepCopy .) "labelSelector" $selector)) | nindent 8 }}
+        {{- end }}
+      {{- end }}
       containers:
         - name: quorate
           image: {{ .Values.image | default (printf "quorate:%s" .Chart.AppVersion) | quote }}
+          {{- with .Values.imagePullPolicy }}
+          imagePullPolicy: {{ . }}
+          {{- end }}
           command:
             - sh
             - -ec
@@ -56,13 +102,16 @@ spec:
             - {name: NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
             # A new pod has a new IP address, so neither gRPC nor the JVM may cache the old one for long. Each has its own property.
             - name: QUORATE_JAVA_OPTS
-              value: -Xmx{{ .Values.heap }} -XX:MaxDirectMemorySize={{ .Values.heap }} -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2
+              value: {{ printf "-Xmx%s -XX:MaxDirectMemorySize=%[1]s -XX:+ExitOnOutOfMemoryError -Dnetworkaddress.cache.ttl=2 -Dsun.net.inetaddr.ttl=2 %[2]s" .Values.heap (include "quorate.jvmOptions" .) | trim | quote }}
             # These are for commands that are run with kubectl exec.
             - {name: DOMAIN, value: quorate.$(NAMESPACE).svc.{{ .Values.clusterDomain }} }
             - {name: QUORATE_SERVER, value: "{{ range until (int .Values.initialReplicas) }}{{ if . }},{{ end }}quorate-{{ . }}.$(DOMAIN):7001{{ end }}"}
             - {name: QUORATE_TLS_CA, value: /etc/quorate/tls/ca.crt}
             - {name: QUORATE_TLS_CERT, value: /etc/quorate/tls/tls.crt}
             - {name: QUORATE_TLS_KEY, value: /etc/quorate/tls/tls.key}
+            {{- with .Values.extraEnv }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
           {{- with .Values.backups.credentialsSecret }}
           envFrom:
             - secretRef: {name: {{ quote . }}}
@@ -75,8 +124,9 @@ spec:
             tcpSocket: {port: probes}
             periodSeconds: 2
             failureThreshold: 150
+          # /ready fails on all pods of a shard that is down, which would take the other shards out of the client service.
           readinessProbe:
-            httpGet: {path: /ready, port: probes, scheme: HTTPS}
+            httpGet: {path: {{ .Values.readinessPath | default "/serving" }}, port: probes, scheme: HTTPS}
             periodSeconds: 5
             timeoutSeconds: 3
           # /health fails when one replica needs an operator. A restart would not cure that, and would disturb all other shards.
@@ -86,11 +136,15 @@ spec:
             failureThreshold: 6
           # The worst case is the heap, the direct buffers, 1.7 times the node's 'memory', and half a GiB for the JVM itself.
           resources:
-            {{- toYaml .Values.resources | nindent 12 }}
+            {{- include "quorate.resources" . | nindent 12 }}
           securityContext:
+            {{- if hasKey .Values "securityContext" }}
+            {{- toYaml .Values.securityContext | nindent 12 }}
+            {{- else }}
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
+            {{- end }}
           volumeMounts:
             - {name: data, mountPath: /var/lib/quorate}
             - {name: template, mountPath: /etc/quorate/template, readOnly: true}
@@ -102,6 +156,9 @@ spec:
             {{- if .Values.backups.claim }}
             - {name: backups, mountPath: /var/backups/quorate}
             {{- end }}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
       volumes:
         - {name: template, configMap: {name: quorate}}
         - {name: tls, secret: {secretName: {{ quote .Values.tls.secret }}, defaultMode: 0440}}
@@ -111,6 +168,9 @@ spec:
         {{- end }}
         {{- with .Values.backups.claim }}
         - {name: backups, persistentVolumeClaim: {claimName: {{ quote . }}}}
+        {{- end }}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
         {{- end }}
   volumeClaimTemplates:
     - metadata:

@@ -16,7 +16,14 @@ apiVersion: v1
 kind: Service
 metadata:
   name: quorate-client
+  {{- with (.Values.clientService).annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
+  {{- with (.Values.clientService).type }}
+  type: {{ . }}
+  {{- end }}
   selector: {app.kubernetes.io/name: quorate}
   ports:
     - {name: https, port: 7101}

@@ -30,12 +30,30 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Installs the chart on a real API server and controller manager. No pod runs: the test reports their states, as a kubelet would. */
 @Tag("release")
 class KubernetesTest {
     private static final Path DEPLOY = Path.of("../config/deploy").toAbsolutePath();
     private static final Path CHART = DEPLOY.resolve("chart");
+    private static final String POD_VALUES = """
+            imagePullPolicy: Always
+            imagePullSecrets: [{name: registry}]
+            serviceAccount: {create: true, annotations: {role: backup}}
+            clientService: {type: NodePort, annotations: {scheme: internal}}
+            tolerations: [{key: database, operator: Exists}]
+            nodeSelector: {disk: ssd}
+            priorityClassName: system-cluster-critical
+            podLabels: {team: shop}
+            podAnnotations: {note: 'a: b'}
+            jvmOptions: [-XX:+UseZGC, '-Dnote="#1"']
+            terminationGracePeriodSeconds: 45
+            extraEnv: [{name: TZ, value: UTC}]
+            extraVolumes: [{name: dumps, emptyDir: {}}]
+            extraVolumeMounts: [{name: dumps, mountPath: /dumps}]
+            """;
 
     private final List<Process> processes = new ArrayList<>();
     private Tools tools;
@@ -78,6 +96,83 @@ class KubernetesTest {
                 .hasMessageContaining("settings.memory");
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {heap: 4g}                                                      |
+            {heap: 4097m}                                                   | -Xmx4097m is above resources.limits.memory of 4Gi
+            {heap: 64g, resources: {requests: {cpu: 2}}}                    |
+            {resources: {limits: {memory: 1G}}}                             | is above resources.limits.memory of 1G
+            {resources: {limits: {memory: 1.1G}}}                           |
+            {resources: {limits: {memory: 0.9Gi}}}                          | is above
+            {resources: {limits: {memory: 1048576Ki}}}                      |
+            {resources: {limits: {memory: 1073741823}}}                     | is above
+            {resources: {limits: {memory: 1073741824}}}                     |
+            {resources: {limits: {memory: "1e9"}}}                          | is above
+            {resources: {limits: {memory: 1E}}}                             |
+            {resources: {limits: {memory: 4096m}}}                          | is above
+            {resources: {limits: {memory: 4GB}}}                            | not a quantity
+            {jvmOptions: [-Xmx5G]}                                          | -Xmx5G is above
+            {jvmOptions: "-Xmx1g  -XX:MaxHeapSize=5000000000"}              | MaxHeapSize=5000000000 is above
+            {heap: 8g, jvmOptions: [-Xmx8g, -Xmx2097152k]}                  |
+            {extraEnv: [{name: _JAVA_OPTIONS, value: -Xmx1t}]}              | -Xmx1t is above
+            {extraEnv: [{name: QUORATE_JAVA_OPTS, value: -Xmx8g}]}          | belong in jvmOptions
+            {jvmOptions: [-Xms2g]}                                          | the initial heap of -Xms2g
+            {jvmOptions: [-Xmx1.5g]}                                        | does not end in a size
+            {jvmOptions: ["-XX:MaxRAMPercentage=150"]}                      | no effect
+            {settings: {drain: 30001ms}}                                    | longer than terminationGracePeriodSeconds of 30
+            {settings: {drain: 0.4 Minutes}}                                |
+            {settings: {drain: PT1M}}                                       | longer than
+            {settings: {drain: 1m30s}, terminationGracePeriodSeconds: 89}   | longer than
+            {settings: {drain: 1m30s}, terminationGracePeriodSeconds: 100}  |
+            {terminationGracePeriodSeconds: 9}                              | settings.drain of 10s
+            {settings: {drain: 60}}                                         | not a duration
+            {roles: {certificates: {node: []}}}                             | roles.certificates.node is empty
+            {podLabels: {app.kubernetes.io/name: other}}                    | podLabels may not
+            {serviceAccount: {annotations: {role: backup}}}                 | without serviceAccount.create
+            """)
+    void valuesThatCannotWorkAreRefusedWithTheCause(String values, String refusal) throws Exception {
+        if (refusal == null) {
+            assertThat(render(values)).containsKey("StatefulSet");
+        } else {
+            assertThatThrownBy(() -> render(values)).hasMessageContaining(refusal);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {}                                                     | {node: [quorate-node], operator: [operator]}
+            {roles: {}}                                            | {node: [quorate-node]}
+            {roles: {tokens: []}}                                  | {node: [quorate-node]}
+            {roles: {certificates: {operator: null}}}              | {node: [quorate-node]}
+            {roles: {certificates: {node: [db], writer: [shop]}}}  | {node: [db], writer: [shop]}
+            """)
+    void rolesReplaceTheDefaultOnes(String values, String certificates) throws Exception {
+        String access = render(values).get("ConfigMap").at("/data/access.yaml").asText();
+        assertThat(objects(access).get(0).path("certificates"))
+                .isEqualTo(objects(certificates).get(0));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            resources          | {limits: {memory: 2Gi}} | /containers/0/resources
+            resources          | {}                      | /containers/0/resources
+            securityContext    | {runAsNonRoot: true}    | /containers/0/securityContext
+            podSecurityContext | {fsGroup: 7}            | /securityContext
+            affinity           | {}                      | /affinity
+            """)
+    void aMapKeepsNothingOfItsDefault(String key, String map, String path) throws Exception {
+        assertThat(render(key + ": " + map).get("StatefulSet").at("/spec/template/spec" + path))
+                .isEqualTo(objects(map).get(0));
+    }
+
+    private Map<String, JsonNode> render(String values) throws Exception {
+        Path file = Files.writeString(directory.resolve("values.yaml"), values);
+        Map<String, JsonNode> byKind = new HashMap<>();
+        objects(tools.run("helm", "template", CHART, "--values", file))
+                .forEach(object -> byKind.put(object.path("kind").asText(), object));
+        return byKind;
+    }
+
     @Test
     void theChartInstallsAndUnreadyPodsAreReplacedOneAtATimeButNotDrained() throws Exception {
         startControlPlane();
@@ -88,7 +183,7 @@ class KubernetesTest {
                 roles: {certificates: {writer: ['shop-*']}, tokens: [{name: billing, role: writer, sha256: '%s'}]}
                 backups: {places: ['s3://bucket/prefix'], s3: {region: eu-west-1}, credentialsSecret: aws, keySecret: key, claim: backups}
                 settings: {preset: many-shards}
-                """.formatted("1".repeat(64)));
+                """.formatted("1".repeat(64)) + POD_VALUES);
         tools.run("helm", "install", "quorate", CHART, "--values", "values.yaml");
         eventually().until(() -> images().size() == 4);
         assertThat(kubectl(
@@ -99,6 +194,7 @@ class KubernetesTest {
                         "jsonpath={.spec.storageClassName} {.spec.resources.requests.storage}"))
                 .isEqualTo("fast 5Gi");
         assertThatANodeAcceptsItsFile();
+        assertThatAPodHasItsValues();
 
         for (String pod : images().keySet()) {
             report(pod, "False");
@@ -128,6 +224,40 @@ class KubernetesTest {
             report(pod, "True");
         }
         UserProgram.awaitSuccess(restart, tools.logOf("sh"));
+    }
+
+    private void assertThatAPodHasItsValues() throws Exception {
+        JsonNode pod = objects(kubectl("get", "pod", "quorate-0", "-o", "yaml")).get(0);
+        Map<String, String> expected = Map.ofEntries(
+                Map.entry("/metadata/labels/team", "shop"),
+                Map.entry("/metadata/annotations/note", "a: b"),
+                Map.entry("/spec/imagePullSecrets/0/name", "registry"),
+                Map.entry("/spec/serviceAccountName", "quorate"),
+                Map.entry("/spec/tolerations/0/key", "database"),
+                Map.entry("/spec/nodeSelector/disk", "ssd"),
+                Map.entry("/spec/priorityClassName", "system-cluster-critical"),
+                Map.entry("/spec/terminationGracePeriodSeconds", "45"),
+                Map.entry("/spec/topologySpreadConstraints/0/topologyKey", "topology.kubernetes.io/zone"),
+                Map.entry(
+                        "/spec/topologySpreadConstraints/0/labelSelector/matchLabels/app.kubernetes.io~1name",
+                        "quorate"),
+                Map.entry("/spec/containers/0/imagePullPolicy", "Always"),
+                Map.entry("/spec/containers/0/readinessProbe/httpGet/path", "/serving"));
+        expected.forEach(
+                (path, value) -> assertThat(pod.at(path).asText()).as(path).isEqualTo(value));
+        assertThat(pod.findValuesAsText("mountPath")).contains("/dumps");
+        assertThat(pod.at("/spec/containers/0/env").findValuesAsText("value"))
+                .contains("UTC")
+                .anyMatch(options -> options.startsWith("-Xmx1g ") && options.endsWith(" -XX:+UseZGC -Dnote=\"#1\""));
+        assertThat(kubectl("get", "serviceaccount", "quorate", "-o", "jsonpath={.metadata.annotations.role}"))
+                .isEqualTo("backup");
+        assertThat(kubectl(
+                        "get",
+                        "service",
+                        "quorate-client",
+                        "-o",
+                        "jsonpath={.spec.type} {.metadata.annotations.scheme}"))
+                .isEqualTo("NodePort internal");
     }
 
     private void assertThatANodeAcceptsItsFile() throws Exception {

@@ -79,6 +79,9 @@ class DeploymentFilesTest {
                 .map(ports::get)
                 .containsOnly(config.probes().orElseThrow().port());
         assertThat(container.at("/readinessProbe/httpGet/scheme").asText()).isEqualTo("HTTPS");
+        assertThat(container.at("/readinessProbe/httpGet/path").asText())
+                .as("/ready fails on all pods of a shard that is down")
+                .isEqualTo("/serving");
         assertThat(container.findValuesAsText("mountPath"))
                 .contains(config.dataDirectory().getParent().toString());
         assertThat(pod.path("terminationGracePeriodSeconds").asLong())
