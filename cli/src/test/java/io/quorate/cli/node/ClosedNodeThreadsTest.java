@@ -87,7 +87,7 @@ class ClosedNodeThreadsTest {
 
             for (String name : List.of(
                     "t1-heartbeat",
-                    "t1-reconciler",
+                    "t1-duties",
                     "t1-health",
                     "failover-planner",
                     "t1-swim",

@@ -8,17 +8,12 @@ import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.bootstrap.ClaimFile;
 import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
-import io.quorate.statemachine.cluster.controller.ShardReconciler;
-import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
-import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
@@ -35,17 +30,11 @@ import io.quorate.statemachine.node.ops.PreloadOperations;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.node.ops.RecoveryOperations;
 import io.quorate.statemachine.node.ops.SalvageOperations;
-import io.quorate.statemachine.node.watch.AddressRecords;
-import io.quorate.statemachine.node.watch.CertificateWatch;
-import io.quorate.statemachine.node.watch.ChunkHosts;
 import io.quorate.statemachine.node.watch.ClusterLevel;
-import io.quorate.statemachine.node.watch.EndedArchives;
 import io.quorate.statemachine.node.watch.LossReports;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.NodeClaims;
-import io.quorate.statemachine.node.watch.SalvageReports;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
-import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.HostConfig;
@@ -69,14 +58,9 @@ import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
-import io.quorate.statemachine.stripe.ChunkSurveys;
-import io.quorate.statemachine.stripe.GrpcChunkNodes;
-import io.quorate.statemachine.stripe.ScrubReports;
-import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ContextLoader;
@@ -86,7 +70,6 @@ import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.retry.Backoff;
 import io.quorate.wal.stripe.chunk.NodeChunks;
-import io.quorate.wal.stripe.store.GroupSweep;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -99,7 +82,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -115,8 +98,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class QuorateNode implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateNode.class);
-    private static final long RECONCILE_MILLIS = 300;
-    private static final Backoff START_PAUSE_MILLIS = new Backoff(RECONCILE_MILLIS, 5000);
+    private static final long FIRST_START_PAUSE_MILLIS = 300;
+    private static final Backoff START_PAUSE_MILLIS = new Backoff(FIRST_START_PAUSE_MILLIS, 5000);
 
     private final NodeConfig config;
     private final String run = UUID.randomUUID().toString();
@@ -125,30 +108,25 @@ public final class QuorateNode implements AutoCloseable {
     private final ThreadOwner threads = new ThreadOwner();
 
     /** Owns the modules and the node's own background work, which stop before the host closes. */
-    private final ThreadOwner duties = threads.child();
+    private final ThreadOwner background = threads.child();
+
+    /** Begins and ends serving at the request of a call. Its thread ends when it is idle. */
+    private final ScheduledThreadPoolExecutor transitions;
 
     private final AdminConnector connector;
     private final AccessControl access;
     private final NodeDirectory directory;
     private final NodeChunks chunks;
-    private final GrpcChunkNodes chunkNodes;
-    private final StripeKeeper keeper;
+    private final NodeStripes stripes;
     private final LossReports losses;
     private final NodeOperations operations;
     private final ModuleHost modules;
-    private final SalvageReports salvage;
-    private final EndedArchives endedArchives;
-
-    private final ShardReconciler reconciler;
-    private final AddressRecords addressRecords = new AddressRecords();
-    private final StandingWatch standing;
+    private final NodeDuties duties;
     private final MembershipWatch members;
     private final StandbyShippers shippers;
     private final Optional<StandbyTakeover> takeover;
-    private final ScheduledExecutorService background;
     private final NodeExtras extras;
     private final Optional<ClusterBootstrap> bootstrap;
-    private final NodeClaims claims;
     private final ClaimedNode claimed;
     private final EmbeddedClient client;
     /** Serves operators until the node is part of a cluster, and once it was dismissed. Guarded by this. */
@@ -161,8 +139,6 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Why it serves nothing any more. */
     private volatile Optional<String> dismissal = Optional.empty();
-
-    private volatile boolean awaitsRestart;
 
     /** Why the last attempt to begin serving failed; empty once one has succeeded. */
     private volatile Optional<String> startFailure = Optional.empty();
@@ -242,7 +218,7 @@ public final class QuorateNode implements AutoCloseable {
         @Override
         public void dismiss(String why) {
             // the answer to this very call still has to leave by the server that is given up
-            background.execute(() -> QuorateNode.this.dismiss(why));
+            transitions.execute(() -> QuorateNode.this.dismiss(why));
             directory.markRemoved(); // without shards it knows no node that it could ask after a restart
         }
     }
@@ -276,18 +252,13 @@ public final class QuorateNode implements AutoCloseable {
         this.extras = extras;
         this.connector = new AdminConnector(config.tls(), threads, this::localPort);
         this.bootstrap = extras.bootstrap()
-                .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, duties));
+                .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, background));
         this.client = new EmbeddedClient(this, config, bootstrap);
         this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
-        ChunkHosts chunkHosts = new ChunkHosts(config.address(), connector, this::addressOf);
-        this.chunkNodes = new GrpcChunkNodes(() -> identity().cluster().orElseThrow(), chunkHosts, config.tls());
         this.losses = new LossReports(
                 directory.path(), connector, () -> identity().cluster(), this::contacts, extras.periods());
-        this.keeper = new StripeKeeper(
-                chunkNodes, this::shards, this::activeShards, this::sweepChunks, losses::record, duties);
-        keeper.reportScrubsTo(
-                outcome -> ScrubReports.send(connector, identity().cluster().orElseThrow(), contacts(), outcome));
-        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), duties);
+        this.stripes = new NodeStripes(config, new Self(), connector, this::contacts, losses, background);
+        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), background);
         this.operations = new NodeOperations(
                 new Self(),
                 config.applications(),
@@ -298,31 +269,36 @@ public final class QuorateNode implements AutoCloseable {
         operations.expect(extras.modules());
         SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
         new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
-        this.salvage = new SalvageReports(setAside, config.address(), config.seeds(), connector, extras.periods());
         new ProtectionLapses(new Self()).addTo(operations);
-        this.claims = new NodeClaims(config.node(), extras.bootstrap(), connector, duties);
+        NodeClaims claims = new NodeClaims(config.node(), extras.bootstrap(), connector, background);
         this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
         claimed.addTo(operations);
         new LossOperations(new Self(), losses::unsent).addTo(operations);
-        this.endedArchives = new EndedArchives(config.address(), connector);
+        this.duties = new NodeDuties(
+                config,
+                extras.periods(),
+                new Self(),
+                new NodeDuties.Parts(
+                        directory, access, operations, losses, setAside, shippers, members, claims, claimed),
+                connector,
+                background,
+                this::dismiss);
         this.modules = new ModuleHost(
                 new Self(),
                 operations,
                 new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes(), config.stores()),
                 losses,
-                duties,
+                background,
                 connector,
                 client::routeOwnNode);
-        modules.attach(
-                new ChunkHealthModule(new ChunkSurveys(chunkNodes, chunkHosts::refresh, keeper::rebuildSoon, duties)));
+        modules.attach(stripes.healthModule());
         modules.attach(new RecoveryOperations(chunks));
         modules.attach(new RepairModule(setAside, config.seeds()));
-        AdminClient nodes = connector.shared();
-        nodes.sendAs(identity().peer());
-        this.reconciler = new ShardReconciler(nodes, duties);
-        this.standing = new StandingWatch(identity().peer(), config.address(), run, connector, System::nanoTime);
+        modules.attach(duties);
         this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
-        this.background = duties.timer(config.node() + "-reconciler", Stop.INTERRUPT);
+        this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
+        transitions.setKeepAliveTime(10, TimeUnit.SECONDS);
+        transitions.allowCoreThreadTimeOut(true);
         try {
             ContextLoader.call(() -> {
                 open();
@@ -330,7 +306,7 @@ public final class QuorateNode implements AutoCloseable {
             });
         } catch (IOException | RuntimeException e) {
             try {
-                reportSalvage(); // A node that was declared lost ends here.
+                duties.reportSalvage(); // A node that was declared lost ends here.
             } finally {
                 close();
             }
@@ -358,13 +334,6 @@ public final class QuorateNode implements AutoCloseable {
         return new LevelCeiling(
                 VersionSupport.FEATURE_LEVELS.newest(),
                 () -> ClusterLevel.read(connector, identity().cluster().orElseThrow(), contacts()));
-    }
-
-    /** A recovery discards the copies that it has made, and their reports would outlast it. Until then, only this node's status lists them. */
-    private void reportSalvage() {
-        if (host().filter(served -> served.shards().authority().isRecovering()).isEmpty()) {
-            identity().cluster().ifPresent(salvage::poll);
-        }
     }
 
     /**
@@ -421,38 +390,9 @@ public final class QuorateNode implements AutoCloseable {
             serveOperators();
             log.info("[{}] waits at {} to become part of a cluster", config.node(), config.listen());
         }
-        repeat("the look after shards", this::reconcile, RECONCILE_MILLIS);
-        repeat("the look after standbys", this::ship, RECONCILE_MILLIS);
-        repeat("the look at its standing", this::watch, RECONCILE_MILLIS);
-        repeat(
-                "the update of its membership seeds",
-                () -> host().ifPresent(served -> members.poll(identity(), served.shards())),
-                RECONCILE_MILLIS);
-        config.tls()
-                .ifPresent(files -> repeat(
-                        "the check of its certificates",
-                        new CertificateWatch(config.node(), files),
-                        extras.periods().certificateCheck().toMillis()));
-        repeat("the check of claims on nodes", this::checkClaims, RECONCILE_MILLIS);
-        repeat("the audit log's summary", access::flushAudit, 1000);
-        repeat("the report of set-aside replicas", this::reportSalvage, RECONCILE_MILLIS);
-        repeat("the report of possible losses", losses::poll, RECONCILE_MILLIS);
-        repeat(
-                "the report of suspect keys",
-                () -> losses.recordSuspectKeys(config.node(), activeShards()),
-                RECONCILE_MILLIS);
-        PeriodicWork.handOff(
-                background,
-                duties.pool(config.node() + "-place", 1, Stop.FINISH),
-                "[" + config.node() + "] the renewal of PLACE",
-                directory::outdateCopies,
-                extras.periods().copyLifetime().toMillis());
-        keeper.start(extras.periods());
+        duties.schedule();
+        stripes.start(extras.periods());
         bootstrap.ifPresent(ClusterBootstrap::start);
-    }
-
-    private void repeat(String name, Runnable work, long periodMillis) {
-        PeriodicWork.onSharedInstants(background, "[" + config.node() + "] " + name, work, () -> periodMillis);
     }
 
     /** Returns the access policy and audit log that all ports of this node share. */
@@ -577,7 +517,7 @@ public final class QuorateNode implements AutoCloseable {
                 config.checkpointBytes(),
                 config.diskReserveBytes(),
                 config.tls(),
-                chunkNodes,
+                stripes.chunkNodes(),
                 InstantSource.system());
         host = opening.open(hosting, shards -> services(cluster, shards));
         host.shards()
@@ -636,7 +576,7 @@ public final class QuorateNode implements AutoCloseable {
             return;
         }
         // the answer to this very call still has to leave by the server that is given up
-        background.execute(() -> beginServing(RECONCILE_MILLIS));
+        transitions.execute(() -> beginServing(FIRST_START_PAUSE_MILLIS));
     }
 
     private synchronized void beginServing(long pauseMillis) {
@@ -660,7 +600,7 @@ public final class QuorateNode implements AutoCloseable {
             log.error("[{}] cannot serve as part of its cluster; tried again", config.node(), e);
             startFailure = Optional.of("cannot begin to serve: " + NodeProblems.describe(e));
             long next = START_PAUSE_MILLIS.after(pauseMillis);
-            background.schedule(() -> beginServing(next), pauseMillis, TimeUnit.MILLISECONDS);
+            transitions.schedule(() -> beginServing(next), pauseMillis, TimeUnit.MILLISECONDS);
             explainStartFailure();
         }
     }
@@ -674,29 +614,8 @@ public final class QuorateNode implements AutoCloseable {
         }
     }
 
-    private void reconcile() {
-        try {
-            operations.authority().publish();
-            host().map(RatisShardHost::shards).ifPresent(addressRecords::poll);
-            host().flatMap(shards -> shards.find(MetadataShard.ID))
-                    .filter(shard -> shard.status().leads())
-                    .ifPresent(shard -> reconciler.reconcile(new MetadataShard(shard)));
-        } catch (RuntimeException e) {
-            log.warn("[{}] the cluster's metadata cannot be carried out now: {}", config.node(), e.getMessage());
-        }
-    }
-
-    /** Chunks of shards that are no more; on the metadata shard's leader. */
     void sweepChunks() {
-        try {
-            host().flatMap(shards -> shards.find(MetadataShard.ID))
-                    .filter(shard -> shard.status().leads())
-                    .map(MetadataShard::new)
-                    .ifPresent(metadata -> GroupSweep.run(chunkNodes, metadata::groups)
-                            .forEach(group -> log.info("[{}] chunks of group {} are removed", config.node(), group)));
-        } catch (AdminException e) {
-            log.info("[{}] cannot see now which chunks belong to no shard: {}", config.node(), e.getMessage());
-        }
+        stripes.sweep();
     }
 
     /** Takes what primaries send to standbys here; empty while there are no shards. */
@@ -732,50 +651,9 @@ public final class QuorateNode implements AutoCloseable {
                                 record));
     }
 
-    private String addressOf(PeerId peer, String recorded) {
-        return host().map(served -> served.shards().addresses().addressOf(peer, recorded))
-                .orElse(recorded);
-    }
-
-    private Collection<HostedShard> shards() {
-        return host().map(RatisShardHost::all).orElse(List.of());
-    }
-
-    private Collection<HostedShard> activeShards() {
-        return host().map(served -> served.shards().served().active()).orElse(List.of());
-    }
-
-    private void ship() {
-        shippers.look(host().map(running -> running.shards().served())
-                .map(served ->
-                        served.changed(shippers).stream().filter(served::serves).toList())
-                .orElse(List.of()));
-        host().ifPresent(served -> endedArchives.poll(identity().cluster().orElseThrow(), served.shards()));
-    }
-
-    private void watch() {
-        try {
-            host().flatMap(shards -> standing.look(identity().cluster().orElseThrow(), shards.shards()))
-                    .ifPresent(this::dismiss);
-        } catch (RuntimeException e) {
-            log.warn("[{}] cannot ask whether it is part of its cluster: {}", config.node(), e.getMessage());
-        }
-    }
-
-    private void checkClaims() {
-        host().map(RatisShardHost::shards).ifPresent(shards -> {
-            if (claimed.stop(shards)) {
-                dismiss(claimed.notice().orElseThrow());
-                awaitsRestart = true;
-            } else {
-                claims.poll(identity().cluster().orElseThrow(), shards, members.service());
-            }
-        });
-    }
-
     /** Returns true if an older cluster has stopped this node, and can take it back after a restart. */
     boolean awaitsRestart() {
-        return awaitsRestart;
+        return duties.awaitsRestart();
     }
 
     /** Stops serving, and tells operators why; what is on the disk stays. */
@@ -815,11 +693,11 @@ public final class QuorateNode implements AutoCloseable {
         modules.stop();
         client.close();
         members.close();
-        background.shutdownNow();
+        transitions.shutdownNow();
         takeover.ifPresent(StandbyTakeover::close);
 
         shippers.close();
-        duties.stop();
+        background.stop();
         lineage.ifPresent(LineageKeeper::close);
         try (own;
                 directory) {
@@ -843,7 +721,7 @@ public final class QuorateNode implements AutoCloseable {
                     served.close();
                 }
             } finally {
-                chunkNodes.close();
+                stripes.close();
                 closeRest(served);
             }
         }

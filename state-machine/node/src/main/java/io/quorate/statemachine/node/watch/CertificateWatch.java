@@ -9,7 +9,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs that a node's certificates expire: when the warning changes, and then every hour. Owned by the node's background thread. */
+/** Logs that a node's certificates expire: when the warning changes, and then every hour. One thread at a time runs it. */
 public final class CertificateWatch implements Runnable {
 
     private static final Logger log = LoggerFactory.getLogger(CertificateWatch.class);
