@@ -12,6 +12,7 @@ import io.quorate.failover.rejoin.RejoinModule;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.wal.io.Cleanup;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -50,8 +51,8 @@ public final class Failover implements AutoCloseable {
         Failover failover = new Failover(node, settings);
         try {
             failover.attachModules();
-        } catch (RuntimeException e) {
-            failover.close();
+        } catch (RuntimeException | Error e) {
+            Cleanup.after(e, failover::close);
             throw e;
         }
         return failover;

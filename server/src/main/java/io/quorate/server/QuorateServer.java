@@ -28,11 +28,13 @@ import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.io.Cleanup;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -108,12 +110,8 @@ public final class QuorateServer implements AutoCloseable {
                 attached.run();
             }
             return server;
-        } catch (IOException | RuntimeException e) {
-            try {
-                server.close();
-            } catch (IOException | RuntimeException suppressed) {
-                e.addSuppressed(suppressed);
-            }
+        } catch (Exception | Error e) {
+            Cleanup.after(e, server::close);
             throw e;
         }
     }
@@ -131,6 +129,8 @@ public final class QuorateServer implements AutoCloseable {
         NodeModules.attach(opened, api);
         NodeModules.attach(opened, new RuntimeSupport(samples));
         health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
+        List<String> backupPlaces = settings.backups.places();
+        Preflight.logInBackground(name, threads, found -> found.places("backupPlaces", backupPlaces));
         log.info("[{}] started, incarnation {}", name, opened.identity().incarnation());
     }
 
@@ -271,17 +271,13 @@ public final class QuorateServer implements AutoCloseable {
             return;
         }
         closed = true;
-        health.drain();
-        http.ifPresent(NodeHttpServer::stopAccepting);
-        try {
-            if (node.isPresent()) {
-                stopNode(node.get());
-            }
-        } finally {
-            http.ifPresent(NodeHttpServer::close);
-            probes.ifPresent(NodeHttpServer::close);
-            threads.stopAndAwait();
-        }
+        Cleanup.all(
+                health::drain,
+                () -> http.ifPresent(NodeHttpServer::stopAccepting),
+                node.isPresent() ? () -> stopNode(node.get()) : () -> {},
+                () -> http.ifPresent(NodeHttpServer::close),
+                () -> probes.ifPresent(NodeHttpServer::close),
+                threads::stopAndAwait);
     }
 
     private void stopNode(QuorateNode running) throws IOException {

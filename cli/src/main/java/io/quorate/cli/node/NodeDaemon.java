@@ -20,6 +20,7 @@ import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.io.Cleanup;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
@@ -64,16 +65,15 @@ public final class NodeDaemon implements AutoCloseable {
         }
         ApplicationJars jars = ApplicationJars.load(config.applications(), applications);
         try {
-            return new NodeDaemon(config, startServer(config, withLedger(jars.catalog()), periods), jars);
-        } catch (IOException | RuntimeException e) {
-            try (jars) {
-                throw e;
-            }
+            return startWith(config, jars, periods);
+        } catch (Exception | Error e) {
+            Cleanup.after(e, jars);
+            throw e;
         }
     }
 
     /** Offers the benchmarks' ledger, so that a cluster can be measured without a restart. */
-    private static ApplicationCatalog withLedger(ApplicationCatalog applications) {
+    static ApplicationCatalog withLedger(ApplicationCatalog applications) {
         return applications.names().contains(LedgerApplication.NAME)
                 ? applications
                 : applications.with(LedgerApplication::new);
@@ -92,19 +92,17 @@ public final class NodeDaemon implements AutoCloseable {
         }
     }
 
-    private static QuorateServer startServer(DaemonConfig config, ApplicationCatalog applications, Periods periods)
-            throws IOException {
-        NodeBuilder node = nodeBuilder(config, applications);
+    private static NodeDaemon startWith(DaemonConfig config, ApplicationJars jars, Periods periods) throws IOException {
+        NodeBuilder node = nodeBuilder(config, withLedger(jars.catalog()));
         NodeModules.periods(node, periods);
         QuorateServer server = serverBuilder(config, node).start();
-        NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
-        if (config.servesAnybody()) {
-            log.warn(
-                    "[{}] whoever reaches {} may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set",
-                    config.node(),
-                    config.listen());
+        try {
+            NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
+            return new NodeDaemon(config, server, jars);
+        } catch (RuntimeException | Error e) {
+            Cleanup.after(e, server::close);
+            throw e;
         }
-        return server;
     }
 
     private static ServerBuilder serverBuilder(DaemonConfig config, NodeBuilder node) {

@@ -1,91 +1,38 @@
 package io.quorate.cli.node;
 
-import io.quorate.server.net.ListenAddress;
-import io.quorate.server.tls.NodeCertificate;
-import io.quorate.server.tls.TlsMaterial;
-import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeDirectory;
-import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.node.check.Preflight;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.TlsManagers;
-import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Checks a valid configuration against this machine, and changes nothing. Whether a port or the data directory is in use is not
- * checked, since the node itself may be running.
- *
- * @param problems what keeps the node from starting, or from being reached
- * @param warnings what an operator should know
- */
-public record StartCheck(List<Problem> problems, List<String> warnings) {
-    /**
-     * One reason for a refusal.
-     *
-     * @param setting the key at the top level of the file
-     */
-    public record Problem(String setting, String message) {}
+/** Runs the library's checks on the settings of a node's file. It changes nothing, and the node may be running. */
+public final class StartCheck {
+    private StartCheck() {}
 
-    public StartCheck {
-        problems = List.copyOf(problems);
-        warnings = List.copyOf(warnings);
-    }
-
-    /** Checks the addresses, the data directory and the certificate. */
-    public static StartCheck of(DaemonConfig config) {
-        List<Problem> problems = new ArrayList<>();
-        List<String> warnings = new ArrayList<>();
-        unbindable("listen", config.listen()).ifPresent(problems::add);
-        config.http().flatMap(http -> unbindable("http", http)).ifPresent(problems::add);
-        if (config.http().filter(http -> overlap(http, config.listen())).isPresent()) {
-            problems.add(new Problem("http", config.http().get() + " overlaps with 'listen': choose another port"));
+    /** @param applications those that the node would have; empty if its jars do not load */
+    public static Preflight of(DaemonConfig config, Optional<ApplicationCatalog> applications) {
+        Preflight found = new Preflight();
+        boolean stopped = !NodeDirectory.seemsInUse(config.dataDirectory());
+        found.port("listen", config.listen().resolve(), stopped);
+        config.http().ifPresent(address -> found.port("http", address.resolve(), stopped));
+        config.probes().ifPresent(address -> found.port("probes", address.resolve(), stopped));
+        found.advertised(config.advertise().host());
+        if (found.dataDirectory(config.dataDirectory(), config.node(), config.diskReserveBytes())) {
+            applications.map(NodeDaemon::withLedger).ifPresent(all -> found.storedShards(config.dataDirectory(), all));
         }
-        config.probes().ifPresent(probes -> {
-            unbindable("probes", probes).ifPresent(problems::add);
-            if (overlap(probes, config.listen())
-                    || config.http().filter(http -> overlap(http, probes)).isPresent()) {
-                problems.add(new Problem("probes", probes + " overlaps with 'listen' or 'http': choose another port"));
-            }
+        found.nativeLibrary();
+        config.tls().ifPresent(files -> {
+            found.certificate(files, config.advertise().host());
+            TlsManagers.expiryWarnings(files, Instant.now()).forEach(found::warn);
         });
-        if (config.advertise().lookUp().isEmpty()) {
-            warnings.add("the advertised host '" + config.advertise().host()
-                    + "' has no address yet; other nodes reach this one once it has");
+        if (config.servesAnybody()) {
+            found.warn("whoever reaches " + config.listen() + " may administer the cluster: 'tls.allowAnybody' is set");
         }
-        try {
-            NodeDirectory.check(config.dataDirectory(), config.node());
-        } catch (DataDirectoryException e) {
-            problems.add(new Problem("dataDirectory", e.getMessage()));
-        }
-        if (config.tls().isPresent()) {
-            TlsFiles files = config.tls().get();
-            NodeCertificate certificate = new NodeCertificate(TlsMaterial.load(files));
-            certificate.problems(config.advertise().host()).forEach(text -> problems.add(new Problem("tls", text)));
-            certificate.distrust().ifPresent(warnings::add);
-            warnings.addAll(TlsManagers.expiryWarnings(files, Instant.now()));
-        }
-        return new StartCheck(problems, warnings);
-    }
-
-    private static Optional<Problem> unbindable(String setting, ListenAddress address) {
-        try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(address.resolve().getAddress(), 0));
-            return Optional.empty();
-        } catch (IOException e) {
-            return Optional.of(new Problem(
-                    setting, address.host() + " is not an address of this machine (" + e.getMessage() + ")"));
-        }
-    }
-
-    private static boolean overlap(ListenAddress one, ListenAddress other) {
-        InetSocketAddress first = one.resolve();
-        InetSocketAddress second = other.resolve();
-        return one.port() == other.port()
-                && (first.equals(second)
-                        || first.getAddress().isAnyLocalAddress()
-                        || second.getAddress().isAnyLocalAddress());
+        found.places("archivePlaces", config.archivePlaces().orElse(List.of()));
+        found.places("backupPlaces", config.backupPlaces());
+        return found;
     }
 }

@@ -76,7 +76,7 @@ public final class ApplicationJars implements Closeable {
             for (Provider<Application> provider : providers) {
                 register(source, provider);
             }
-        } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             throw new ApplicationJarException(source, "cannot be loaded: " + explain(e), e);
         }
     }
@@ -96,7 +96,7 @@ public final class ApplicationJars implements Closeable {
                                 + WorkloadGenerator.class.getName());
             }
             return () -> construct(generators.get(0));
-        } catch (ServiceConfigurationError | LinkageError | RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             throw new ApplicationJarException(source, "cannot be loaded: " + explain(e), e);
         }
     }

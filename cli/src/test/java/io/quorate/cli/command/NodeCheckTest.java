@@ -7,6 +7,8 @@ import io.quorate.cli.tls.TestCertificates;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.topology.NodeId;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -89,6 +91,45 @@ class NodeCheckTest {
             assertRefused(NODE, 3, running.path() + " belongs to node n2");
             assertThat(check(NODE.replace("n1", "n2")).status()).isZero();
         }
+    }
+
+    @Test
+    void aTakenPortIsAWarningUnlessTheNodeItselfRuns() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            String node = NODE.replace("7001", Integer.toString(taken.getLocalPort()));
+            CommandRun stopped = check(node);
+            assertThat(stopped.status()).isZero();
+            assertThat(stopped.err()).contains("which 'listen' names, cannot be bound");
+            assertThat(directory.resolve("data")).doesNotExist();
+            try (NodeDirectory running =
+                    NodeDirectory.open(directory.resolve("data"), new NodeId("n1"), new SecureRandom())) {
+                assertThat(check(node).err()).as(running.path().toString()).isEmpty();
+            }
+            assertThat(check(node).err()).contains("cannot be bound");
+        }
+    }
+
+    @Test
+    void unusablePlacesAndTooLittleSpaceAreWarnings() throws IOException {
+        Files.writeString(directory.resolve("file"), "");
+        CommandRun run = check(NODE + "archivePlaces: [file/a, new/a]\nbackupPlaces: [file]\ndiskReserve: 1000TiB\n");
+        assertThat(run.status()).as(run.toString()).isZero();
+        assertThat(run.err())
+                .contains("a, which 'archivePlaces' lists", "which 'backupPlaces' lists", "less than the reserve")
+                .doesNotContain(directory.resolve("new").toString());
+    }
+
+    @Test
+    void filesThatWouldFailTheStartAreRefused() throws IOException {
+        Path data = directory.resolve("data");
+        NodeDirectory.open(data, new NodeId("n1"), new SecureRandom()).close();
+        Path shard = Files.createDirectory(data.resolve("shards")).resolve("orders.shard");
+        Files.writeString(shard, "QUORATE-SHARD 1 damaged\n");
+        assertThat(check(NODE).status()).isZero();
+        Files.writeString(shard, "QUORATE-SHARD 9 00000000\n");
+        assertRefused(NODE, 3, "newer version");
+        Files.writeString(data.resolve("LOSSES"), "{");
+        assertRefused(NODE, 3, "LOSSES is damaged");
     }
 
     @Test

@@ -108,7 +108,7 @@ class ClosedNodeThreadsTest {
                 .untilAsserted(() -> assertThat(startedSince(before)).isEmpty());
     }
 
-    private static List<String> startedSince(Set<Thread> before) {
+    static List<String> startedSince(Set<Thread> before) {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> !before.contains(thread))
                 .map(Thread::getName)

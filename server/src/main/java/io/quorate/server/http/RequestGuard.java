@@ -1,12 +1,12 @@
 package io.quorate.server.http;
 
-import io.quorate.server.tls.NodeCertificate;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.access.Caller;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.access.ShardRoles;
+import io.quorate.statemachine.node.check.NodeCertificate;
 import io.quorate.topology.ShardId;
 import java.net.InetSocketAddress;
 import java.util.Locale;
@@ -182,7 +182,8 @@ final class RequestGuard {
     private boolean isOwnName(String host) {
         return LOOPBACK.matcher(host).matches()
                 || !listen.getAddress().isAnyLocalAddress() && host.equalsIgnoreCase(listen.getHostString())
-                || tls.filter(material -> new NodeCertificate(material).isFor(host))
+                || tls.filter(material ->
+                                new NodeCertificate(material.keys(), material.trust(), material.mutual()).isFor(host))
                         .isPresent();
     }
 

@@ -33,6 +33,12 @@ public final class PortBinding {
                                     + "' names: it is not an address of this machine",
                             e);
                 }
+                if (cause instanceof BindException && message.contains("Permission denied")) {
+                    throw new IOException(
+                            "cannot " + purpose + " at " + address + ", which '" + setting
+                                    + "' names: this user may not bind that port",
+                            e);
+                }
                 boolean taken = cause instanceof BindException || message.contains("Address already in use");
                 if (taken) {
                     throw new PortInUseException(setting, purpose, address, e);

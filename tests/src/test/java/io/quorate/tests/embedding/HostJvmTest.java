@@ -98,7 +98,7 @@ class HostJvmTest {
             DaemonConfig late = ConfigFile.read(Files.writeString(
                     Path.of(args[0], "n2.yaml"),
                     "node: n2\ndataDirectory: n2\nlisten: 127.0.0.1:" + ports.get(1) + "\nadvertise: " + second));
-            System.out.println(StartCheck.of(late).warnings());
+            System.out.println(StartCheck.of(late, Optional.empty()).warnings());
             ShardId shard = new ShardId("s");
             Duration patience = Duration.ofSeconds(60);
             try (QuorateNode n1 = QuorateNode.lan("n1", first, Path.of(args[0], "n1"));

@@ -3,6 +3,7 @@ package io.quorate.wal.io;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -42,6 +43,14 @@ public final class FileLocks {
             return Optional.empty();
         }
         return Optional.of(channel);
+    }
+
+    /** Returns the text of a lock file without taking its lock; empty if this process holds it, because reading would release it. */
+    public static synchronized Optional<String> readUnlessHeld(Path file) throws IOException {
+        FileChannel own = OPEN.get(key(file));
+        return own != null && own.isOpen()
+                ? Optional.empty()
+                : Optional.of(Files.readString(file, StandardCharsets.ISO_8859_1));
     }
 
     private static Object key(Path file) throws IOException {

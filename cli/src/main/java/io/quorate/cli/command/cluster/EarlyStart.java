@@ -4,7 +4,6 @@ import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.DaemonConfig;
 import io.quorate.cli.node.NodeDaemon;
-import io.quorate.cli.node.StartCheck;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,14 +14,12 @@ import picocli.CommandLine;
 /** A node that was started before the command line was built, because that would delay its first vote. {@link NodeCommand} takes it over. */
 public final class EarlyStart {
     private final DaemonConfig config;
-    private final StartCheck findings;
     private Optional<NodeDaemon> daemon = Optional.empty();
     private Optional<StopSignal> signal = Optional.empty();
     private Optional<Exception> failure = Optional.empty();
 
     private EarlyStart(DaemonConfig config) {
         this.config = config;
-        this.findings = StartCheck.of(config);
     }
 
     /** Starts a node if the arguments are just {@code node --config FILE}, and that file is valid. The command reports all other cases. */
@@ -71,10 +68,6 @@ public final class EarlyStart {
     /** Present if the node runs. */
     Optional<StopSignal> signal() {
         return signal;
-    }
-
-    StartCheck findings() {
-        return findings;
     }
 
     /** Returns the running node, or throws what its start threw. */

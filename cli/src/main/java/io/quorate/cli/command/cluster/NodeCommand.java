@@ -22,7 +22,9 @@ import io.quorate.cli.yaml.YamlFile;
 import io.quorate.server.net.PortInUseException;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
+import io.quorate.statemachine.cluster.protocol.MissingApplicationException;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -95,9 +97,8 @@ public final class NodeCommand implements Callable<Integer> {
     private int runNode() throws IOException, InterruptedException {
         DaemonConfig config =
                 early.isPresent() ? early.get().config() : ConfigFile.read(Converters.readable(spec, "--config", file));
-        StartCheck findings = early.map(EarlyStart::findings).orElseGet(() -> StartCheck.of(config));
         if (check) {
-            return report(config, findings);
+            return report(config);
         }
         if (early.isEmpty()) {
             LogSetup.forNode(config.node(), config.log());
@@ -111,8 +112,6 @@ public final class NodeCommand implements Callable<Integer> {
                 early.isPresent() ? early.get().daemon() : NodeDaemon.start(config, ApplicationCatalog.builtIn())) {
             signal = signal.or(() -> Optional.of(StopSignal.install()));
             CountDownLatch stop = signal.get().requested();
-            findings.problems().forEach(problem -> note(config, "warning: " + problem.message()));
-            findings.warnings().forEach(warning -> note(config, "warning: " + warning));
             ObjectNode started = describe(config)
                     .put("incarnation", daemon.node().identity().incarnation().toString())
                     .put("pid", ProcessHandle.current().pid());
@@ -123,6 +122,8 @@ public final class NodeCommand implements Callable<Integer> {
             }
         } catch (ApplicationJarException e) {
             throw new ConfigException(file.toString(), List.of(problem("applications", e.getMessage())));
+        } catch (MissingApplicationException e) {
+            throw new ConfigException(file.toString(), List.of(problem("bootstrap", e.getMessage())));
         } catch (PortInUseException e) {
             throw new CommandFailure(
                     ExitCode.REFUSED, file + ":" + YamlFile.lineOf(file, e.setting()) + ": " + e.getMessage(), e);
@@ -165,25 +166,28 @@ public final class NodeCommand implements Callable<Integer> {
         }
     }
 
-    private int report(DaemonConfig config, StartCheck findings) throws IOException {
+    private int report(DaemonConfig config) throws IOException {
         List<ConfigProblem> problems = new ArrayList<>();
-        for (StartCheck.Problem problem : findings.problems()) {
-            problems.add(problem(problem.setting(), problem.message()));
-        }
+        Optional<ApplicationCatalog> applications = Optional.empty();
         ObjectNode result = describe(config);
         try (ApplicationJars jars = ApplicationJars.load(config.applications(), ApplicationCatalog.builtIn())) {
+            applications = Optional.of(jars.catalog());
             jars.catalog().names().forEach(result.putArray("applications")::add);
             if (config.bootstrap().isPresent()) {
                 BootstrapPlan plan = config.bootstrap().get();
                 result.set("bootstrap", AdminJson.write(plan));
                 try {
                     plan.requireApplications(jars.catalog().names());
-                } catch (IllegalArgumentException e) {
+                } catch (MissingApplicationException e) {
                     problems.add(problem("bootstrap", e.getMessage()));
                 }
             }
         } catch (ApplicationJarException e) {
             problems.add(problem("applications", e.getMessage()));
+        }
+        Preflight findings = StartCheck.of(config, applications);
+        for (Preflight.Problem problem : findings.problems()) {
+            problems.add(problem(problem.setting(), problem.message()));
         }
         if (!problems.isEmpty()) {
             throw new ConfigException(file.toString(), problems);

@@ -20,6 +20,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.archive.AllowedPlaces;
+import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.membership.MembershipPreset;
 import java.io.Closeable;
 import java.io.IOException;
@@ -288,6 +289,7 @@ public final class NodeBuilder {
 
     /**
      * Starts the node. A new node then waits for its {@link #bootstrap}, or for {@link ClusterAdmin} to make it part of a cluster.
+     * If the start fails, it throws the first cause and nothing stays open, so it may be tried again.
      *
      * @throws IllegalArgumentException if there are initial shards but no peers, or a shard is listed twice or lacks its application
      * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another node's, in use, damaged or newer
@@ -303,8 +305,8 @@ public final class NodeBuilder {
                 : new RocksDbStateStoreFactory(budget);
         try {
             return start(rocksDb, rocksDb::close);
-        } catch (IOException | RuntimeException e) {
-            rocksDb.close();
+        } catch (Exception | Error e) {
+            Cleanup.after(e, rocksDb::close);
             throw e;
         }
     }

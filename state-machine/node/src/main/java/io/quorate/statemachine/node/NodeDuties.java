@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
+import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.node.ops.ClaimedNode;
@@ -155,7 +156,7 @@ final class NodeDuties implements NodeModule {
                 if (serving.isEmpty()) {
                     log.debug("[{}] stopped serving, and so cannot {}", config.node(), purpose, e);
                 } else {
-                    log.warn("[{}] cannot {} now: {}", config.node(), purpose, e.toString());
+                    log.warn("[{}] cannot {} now: {}", config.node(), purpose, NodeProblems.describe(e));
                     log.debug("[{}] the failure's trace", config.node(), e);
                 }
             }

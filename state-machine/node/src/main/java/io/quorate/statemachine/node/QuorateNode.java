@@ -19,6 +19,7 @@ import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.net.library.Library;
+import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.node.ops.ClaimedNode;
 import io.quorate.statemachine.node.ops.LevelCeiling;
 import io.quorate.statemachine.node.ops.LocalNode;
@@ -66,6 +67,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ContextLoader;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.membership.MembershipService;
 import io.quorate.wal.retry.Backoff;
@@ -243,82 +245,82 @@ public final class QuorateNode implements AutoCloseable {
         this.config = config;
         this.own = own;
         this.opening = opening;
+        this.extras = extras;
+        config.tls().ifPresent(TlsManagers::keys); // Unusable files fail the start before it touches the directory.
+        config.tls().ifPresent(TlsManagers::trust);
         config.access()
                 .ifPresent(policy -> TlsManagers.requireNodeRole(config.tls().orElseThrow(), policy));
         this.access = new AccessControl(config.node(), config.access());
         this.members = new MembershipWatch(config.address(), config.membership());
         this.directory = NodeDirectory.open(config.dataDirectory(), config.node(), new SecureRandom());
-        Optional<ClaimFile> claim = resumeClaim(directory);
-        this.extras = extras;
-        this.connector = new AdminConnector(config.tls(), threads, this::localPort);
-        this.bootstrap = extras.bootstrap()
-                .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, background));
-        this.client = new EmbeddedClient(this, config, bootstrap);
-        this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
-        this.losses = new LossReports(
-                directory.path(), connector, () -> identity().cluster(), this::contacts, extras.periods());
-        this.stripes = new NodeStripes(config, new Self(), connector, this::contacts, losses, background);
-        this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), background);
-        this.operations = new NodeOperations(
-                new Self(),
-                config.applications(),
-                new PreloadOperations(config.shipping()::openArchive),
-                shippers,
-                access,
-                connector.shared());
-        operations.expect(extras.modules());
-        SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
-        new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
-        new ProtectionLapses(new Self()).addTo(operations);
-        NodeClaims claims = new NodeClaims(config.node(), extras.bootstrap(), connector, background);
-        this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
-        claimed.addTo(operations);
-        new LossOperations(new Self(), losses::unsent).addTo(operations);
-        this.duties = new NodeDuties(
-                config,
-                extras.periods(),
-                new Self(),
-                new NodeDuties.Parts(
-                        directory, access, operations, losses, setAside, shippers, members, claims, claimed),
-                connector,
-                background,
-                this::dismiss);
-        this.modules = new ModuleHost(
-                new Self(),
-                operations,
-                new ModuleContext.Settings(config.tls(), directory.path(), config.diskReserveBytes(), config.stores()),
-                losses,
-                background,
-                connector,
-                client::routeOwnNode);
-        modules.attach(stripes.healthModule());
-        modules.attach(new RecoveryOperations(chunks));
-        modules.attach(new RepairModule(setAside, config.seeds()));
-        modules.attach(duties);
-        this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
-        this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
-        transitions.setKeepAliveTime(10, TimeUnit.SECONDS);
-        transitions.allowCoreThreadTimeOut(true);
+        try { // None of these parts opens a socket or a file before it is used.
+            Optional<ClaimFile> claim = ClaimFile.resume(directory);
+            this.connector = new AdminConnector(config.tls(), threads, this::localPort);
+            this.bootstrap = extras.bootstrap()
+                    .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, background));
+            this.client = new EmbeddedClient(this, config, bootstrap);
+            this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
+            this.losses = new LossReports(
+                    directory.path(), connector, () -> identity().cluster(), this::contacts, extras.periods());
+            this.stripes = new NodeStripes(config, new Self(), connector, this::contacts, losses, background);
+            this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), background);
+            this.operations = new NodeOperations(
+                    new Self(),
+                    config.applications(),
+                    new PreloadOperations(config.shipping()::openArchive),
+                    shippers,
+                    access,
+                    connector.shared());
+            operations.expect(extras.modules());
+            SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
+            new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
+            new ProtectionLapses(new Self()).addTo(operations);
+            NodeClaims claims = new NodeClaims(config.node(), extras.bootstrap(), connector, background);
+            this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
+            claimed.addTo(operations);
+            new LossOperations(new Self(), losses::unsent).addTo(operations);
+            this.duties = new NodeDuties(
+                    config,
+                    extras.periods(),
+                    new Self(),
+                    new NodeDuties.Parts(
+                            directory, access, operations, losses, setAside, shippers, members, claims, claimed),
+                    connector,
+                    background,
+                    this::dismiss);
+            this.modules = new ModuleHost(
+                    new Self(),
+                    operations,
+                    new ModuleContext.Settings(
+                            config.tls(), directory.path(), config.diskReserveBytes(), config.stores()),
+                    losses,
+                    background,
+                    connector,
+                    client::routeOwnNode);
+            modules.attach(stripes.healthModule());
+            modules.attach(new RecoveryOperations(chunks));
+            modules.attach(new RepairModule(setAside, config.seeds()));
+            modules.attach(duties);
+            this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
+            this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);
+            transitions.setKeepAliveTime(10, TimeUnit.SECONDS);
+            transitions.allowCoreThreadTimeOut(true);
+        } catch (Exception | Error e) {
+            Cleanup.after(e, threads::stopAndAwait, directory::close);
+            throw e;
+        }
+        openOrClose();
+    }
+
+    private void openOrClose() throws IOException {
         try {
             ContextLoader.call(() -> {
                 open();
                 return this;
             });
-        } catch (IOException | RuntimeException e) {
-            try {
-                duties.reportSalvage(); // A node that was declared lost ends here.
-            } finally {
-                close();
-            }
-            throw e;
-        }
-    }
-
-    private static Optional<ClaimFile> resumeClaim(NodeDirectory directory) throws IOException {
-        try {
-            return ClaimFile.resume(directory);
-        } catch (IOException | RuntimeException e) {
-            directory.close();
+        } catch (Exception | Error e) {
+            // A node that was declared lost ends here, and must still report what it has set aside.
+            Cleanup.after(e, duties::reportSalvage, this::close);
             throw e;
         }
     }
@@ -390,6 +392,7 @@ public final class QuorateNode implements AutoCloseable {
             serveOperators();
             log.info("[{}] waits at {} to become part of a cluster", config.node(), config.listen());
         }
+        Preflight.logInBackground(config.node(), background, found -> StartWarnings.collect(config, found));
         duties.schedule();
         stripes.start(extras.periods());
         bootstrap.ifPresent(ClusterBootstrap::start);
@@ -689,41 +692,34 @@ public final class QuorateNode implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        bootstrap.ifPresent(ClusterBootstrap::close);
-        modules.stop();
-        client.close();
-        members.close();
-        transitions.shutdownNow();
-        takeover.ifPresent(StandbyTakeover::close);
+        Cleanup.all(
+                () -> bootstrap.ifPresent(ClusterBootstrap::close),
+                modules::stop,
+                client::close,
+                members::close,
+                transitions::shutdownNow,
+                () -> takeover.ifPresent(StandbyTakeover::close),
+                shippers::close,
+                background::stop,
+                () -> lineage.ifPresent(LineageKeeper::close),
+                this::closeHost,
+                connector::close,
+                this::awaitThreads,
+                directory::close,
+                own);
+    }
 
-        shippers.close();
-        background.stop();
-        lineage.ifPresent(LineageKeeper::close);
-        try (own;
-                directory) {
-            try (connector) {
-                closeHost();
-            } finally {
-                // The threads are awaited without a lock, and before another process may open the directory.
-                threads.stopAndAwait()
-                        .forEach(name ->
-                                log.warn("[{}] thread {} is still running after the close", config.node(), name));
-            }
-        }
+    /** The threads are awaited without a lock, and before another process may open the directory. */
+    private void awaitThreads() {
+        threads.stopAndAwait()
+                .forEach(name -> log.warn("[{}] thread {} is still running after the close", config.node(), name));
     }
 
     private void closeHost() throws IOException {
         synchronized (ending) {
             closed = true;
             RatisShardHost served = host;
-            try {
-                if (served != null) {
-                    served.close();
-                }
-            } finally {
-                stripes.close();
-                closeRest(served);
-            }
+            Cleanup.all(served == null ? () -> {} : served::close, stripes::close, () -> closeRest(served));
         }
     }
 

@@ -13,6 +13,8 @@ import io.quorate.statemachine.transport.EngineTransport;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -72,11 +74,24 @@ public final class GrpcWiring {
             throws IOException {
         InetSocketAddress given = listenAddress(address);
         InetSocketAddress socket = new InetSocketAddress(given.getHostString(), given.getPort());
+        try {
+            requireFree(socket); // A server of gRPC that fails to bind never releases its threads.
+        } catch (IOException e) {
+            throw new IOException("cannot listen at " + address + ": " + e.getMessage(), e);
+        }
         NettyServerBuilder builder = NettyServerBuilder.forAddress(socket).addService(service);
         if (tls.isPresent()) {
             builder.sslContext(ofServer(tls.get(), ClientAuth.REQUIRE));
         }
         return guard.apply(builder).build().start();
+    }
+
+    /** Fails if a server could not bind an address. It does not listen, so on Linux it disturbs no server that binds at the same moment. */
+    public static void requireFree(InetSocketAddress address) throws IOException {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.setReuseAddress(true);
+            socket.bind(address);
+        }
     }
 
     /** Splits {@code host:port} without resolving it. {@link NodeAddress} would refuse some names at which a node can listen. */

@@ -63,6 +63,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.StateMachine;
+import org.apache.ratis.thirdparty.com.google.common.base.Throwables;
 import org.apache.ratis.thirdparty.io.grpc.ServerServiceDefinition;
 import org.apache.ratis.util.ExitUtils;
 import org.apache.ratis.util.LifeCycle;
@@ -191,7 +192,9 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
             server.start();
         } catch (ExitUtils.ExitException e) {
             throw new IOException(
-                    "cannot listen at " + config.address() + ": " + e.getCause().getMessage(), e);
+                    "cannot listen at " + config.address() + ": "
+                            + Throwables.getRootCause(e).getMessage(),
+                    e);
         } catch (CompletionException e) {
             throw new IOException("a shard cannot be opened: " + e.getCause(), e);
         }
@@ -230,9 +233,20 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 .setThreadGroup(divisionThreads)
                 .setStateMachineRegistry(id -> {
                     config.raft().addForGroups(properties);
-                    return stateMachine(id);
+                    return stateMachineOrFailure(id);
                 })
                 .build();
+    }
+
+    private StateMachine stateMachineOrFailure(RaftGroupId id) {
+        try {
+            return stateMachine(id);
+        } catch (RuntimeException | Error e) {
+            if (server != null && server.getLifeCycleState() == LifeCycle.State.RUNNING) {
+                throw e;
+            }
+            return new FailedMachine(e);
+        }
     }
 
     /** Ratis asks for the state machine of each group that it opens. */

@@ -15,6 +15,7 @@ import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.time.Duration;
@@ -78,18 +79,9 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         this.preloads = new Preloads(host.preloads());
         try {
             host.start();
-        } catch (IOException | RuntimeException | Error e) {
-            closeAfter(e);
+        } catch (Exception | Error e) {
+            Cleanup.after(e, this::close);
             throw e;
-        }
-    }
-
-    /** Nobody else can: who asked for this host has none. */
-    private void closeAfter(Throwable failure) {
-        try {
-            close();
-        } catch (IOException | RuntimeException suppressed) {
-            failure.addSuppressed(suppressed);
         }
     }
 

@@ -4,6 +4,7 @@ import io.quorate.statemachine.identity.DataDirectoryException.Problem;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.io.DurabilityException;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.io.FileLocks;
@@ -13,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -77,8 +79,8 @@ public final class NodeDirectory implements AutoCloseable {
             FileChannel lock = lock(directory);
             try {
                 return openLocked(directory, lock, node, random);
-            } catch (IOException | RuntimeException e) {
-                lock.close();
+            } catch (Exception | Error e) {
+                Cleanup.after(e, lock);
                 throw e;
             }
         } catch (IOException e) {
@@ -173,6 +175,22 @@ public final class NodeDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Guesses, without taking the lock, whether a node runs on a directory: the process that locked it last is still alive. The answer may be
+     * wrong for a process in another container.
+     */
+    public static boolean seemsInUse(Path path) {
+        try {
+            return FileLocks.readUnlessHeld(path.toAbsolutePath().normalize().resolve(LOCK))
+                    .map(holder -> ProcessHandle.of(Long.parseLong(holder.strip()))
+                            .filter(process -> !process.equals(ProcessHandle.current()))
+                            .isPresent())
+                    .orElse(true);
+        } catch (IOException | NumberFormatException neverLocked) {
+            return false;
+        }
+    }
+
     private static void refuseForeignFiles(Path directory) throws IOException {
         if (hasIdentity(directory)) {
             return;
@@ -205,8 +223,14 @@ public final class NodeDirectory implements AutoCloseable {
         if (channel == null) {
             throw inUse(directory, Files.readString(file, StandardCharsets.US_ASCII));
         }
-        channel.truncate(0);
-        channel.write(ByteBuffer.wrap(own.getBytes(StandardCharsets.US_ASCII)), 0);
+        try {
+            // Overwriting the earlier holder's id needs no room on a full disk.
+            channel.write(ByteBuffer.wrap(own.getBytes(StandardCharsets.US_ASCII)), 0);
+            channel.truncate(own.length());
+        } catch (IOException e) {
+            Cleanup.after(e, channel);
+            throw e;
+        }
         return channel;
     }
 
@@ -227,8 +251,9 @@ public final class NodeDirectory implements AutoCloseable {
     }
 
     private static DataDirectoryException unusable(Path directory, IOException e) {
+        String why = e instanceof AccessDeniedException ? e.getMessage() + ": permission denied" : e.getMessage();
         return new DataDirectoryException(
-                Problem.UNUSABLE, "data directory " + directory + " cannot be used: " + e.getMessage(), e);
+                Problem.UNUSABLE, "data directory " + directory + " cannot be used: " + why, e);
     }
 
     /** Absolute. */

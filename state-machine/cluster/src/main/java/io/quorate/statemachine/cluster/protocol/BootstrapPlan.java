@@ -101,7 +101,7 @@ public record BootstrapPlan(
     public void requireApplications(List<String> offered) {
         for (InitialShard shard : shards) {
             if (!offered.contains(shard.application())) {
-                throw new IllegalArgumentException("the initial shard " + shard.name() + " needs the application '"
+                throw new MissingApplicationException("the initial shard " + shard.name() + " needs the application '"
                         + shard.application() + "', but this node has only " + offered);
             }
         }

@@ -11,6 +11,7 @@ import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.membership.MembershipService;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ public final class ModuleHost {
         for (Attached attached : modules) {
             try {
                 attached.start(shards);
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 log.error("[{}] a module cannot start", node.identity().node(), e);
             }
         }
@@ -115,8 +116,8 @@ public final class ModuleHost {
             running = true;
             try {
                 module.start(this);
-            } catch (RuntimeException e) {
-                stop();
+            } catch (RuntimeException | Error e) {
+                Cleanup.after(e, this::stop);
                 throw e;
             }
         }
@@ -129,7 +130,7 @@ public final class ModuleHost {
             withdrawals.forEach(Runnable::run);
             try {
                 module.stop();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 log.error("[{}] a module failed to stop", node.identity().node(), e);
             } finally {
                 threads.stop();

@@ -19,6 +19,7 @@ import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LossReports implements LossRecorder {
     private static final Logger log = LoggerFactory.getLogger(LossReports.class);
+    private static final String FILE = "LOSSES";
     private static final int VERSION = 1;
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -77,7 +79,7 @@ public final class LossReports implements LossRecorder {
             Supplier<Collection<String>> addresses,
             Periods periods) {
         this.periods = periods;
-        this.file = dataDirectory.resolve("LOSSES");
+        this.file = dataDirectory.resolve(FILE);
         this.connector = connector;
         this.cluster = cluster;
         this.addresses = addresses;
@@ -85,12 +87,17 @@ public final class LossReports implements LossRecorder {
 
     /** Reads the losses that the node had not reported when it stopped. */
     public void load() throws IOException {
-        if (!Files.exists(file)) {
-            return;
-        }
+        read(file.getParent()).forEach(loss -> unsent.put(loss.id(), loss));
+    }
+
+    /** Returns the losses in a data directory's file, which a running node may replace or delete at any time. */
+    public static List<PossibleLoss> read(Path dataDirectory) throws IOException {
+        Path file = dataDirectory.resolve(FILE);
         Stored stored;
         try {
             stored = AdminJson.read(new ObjectMapper().readTree(Files.readAllBytes(file)), Stored.class);
+        } catch (NoSuchFileException e) {
+            return List.of();
         } catch (JsonProcessingException | AdminException e) {
             throw new IOException(
                     file + " is damaged; it named shards that may have lost writes, so read it, and then delete it: "
@@ -101,7 +108,7 @@ public final class LossReports implements LossRecorder {
             throw new IOException(
                     file + " has version " + stored.version() + ", but this build reads only version " + VERSION);
         }
-        stored.losses().forEach(loss -> unsent.put(loss.id(), loss));
+        return stored.losses();
     }
 
     /** Returns the losses that the metadata may not have yet. */

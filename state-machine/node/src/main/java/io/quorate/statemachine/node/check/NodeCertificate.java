@@ -1,5 +1,7 @@
-package io.quorate.server.tls;
+package io.quorate.statemachine.node.check;
 
+import io.quorate.statemachine.tls.FileKeyManager;
+import io.quorate.statemachine.tls.FileTrustManager;
 import java.net.InetAddress;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateParsingException;
@@ -22,13 +24,15 @@ public final class NodeCertificate {
     private static final int DNS_NAME = 2;
     private static final int IP_ADDRESS = 7;
 
-    private final TlsMaterial material;
+    private final FileTrustManager trust;
+    private final boolean mutual;
     private final List<X509Certificate> chain;
     private final X509Certificate own;
 
-    public NodeCertificate(TlsMaterial material) {
-        this.material = material;
-        this.chain = material.keys().chain();
+    public NodeCertificate(FileKeyManager keys, FileTrustManager trust, boolean mutual) {
+        this.trust = trust;
+        this.mutual = mutual;
+        this.chain = keys.chain();
         this.own = chain.get(0);
     }
 
@@ -43,7 +47,7 @@ public final class NodeCertificate {
             if (!allows(SERVER_AUTH)) {
                 problems.add("the certificate's extended key usage lacks serverAuth, so no client accepts the node");
             }
-            if (material.mutual() && !allows(CLIENT_AUTH)) {
+            if (mutual && !allows(CLIENT_AUTH)) {
                 problems.add("the certificate's extended key usage lacks clientAuth, which the node needs to connect"
                         + " to other nodes with mutual TLS");
             }
@@ -63,7 +67,7 @@ public final class NodeCertificate {
     /** Returns a warning if the node would not trust its own certificate. That can work, since other nodes may trust other authorities. */
     public Optional<String> distrust() {
         try {
-            material.trust().checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN"); // as in TLS 1.3
+            trust.checkServerTrusted(chain.toArray(X509Certificate[]::new), "UNKNOWN"); // as in TLS 1.3
             return Optional.empty();
         } catch (CertificateException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();

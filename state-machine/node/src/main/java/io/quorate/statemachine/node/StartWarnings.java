@@ -1,0 +1,45 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.node.check.Preflight;
+import io.quorate.statemachine.raft.TlsFiles;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+
+/** Finds the settings with which a node starts, but is unreachable or unsafe. The daemon's file refuses some of them; a program may have its reasons. */
+final class StartWarnings {
+    /** A primary that has lost its connection may wait for 10 s before it calls again. */
+    private static final Duration MIN_SAFE_SILENCE = Duration.ofSeconds(15);
+
+    private StartWarnings() {}
+
+    static void collect(NodeConfig config, Preflight found) {
+        String advertised = hostOf(config.address());
+        found.advertised(advertised);
+        config.tls().ifPresent(files -> found.certificate(files, advertised));
+        if (config.tls().filter(TlsFiles::mutual).isEmpty() && !isLoopback(hostOf(config.listen()))) {
+            found.warn("whoever reaches " + config.listen()
+                    + " may administer the cluster and speak as one of its nodes, because it has no mutual TLS");
+        }
+        config.shipping()
+                .promoteAfter()
+                .filter(silence -> silence.compareTo(MIN_SAFE_SILENCE) < 0)
+                .ifPresent(silence -> found.warn("standbys promote themselves after " + silence.toMillis()
+                        + " ms, so one may replace a primary that is only reconnecting; allow at least "
+                        + MIN_SAFE_SILENCE.toSeconds() + " s"));
+        found.places("archivePlaces", config.shipping().archivePlaces().orElse(List.of()));
+    }
+
+    private static String hostOf(String address) {
+        return address.substring(0, address.lastIndexOf(':')).replaceAll("^\\[|]$", "");
+    }
+
+    private static boolean isLoopback(String host) {
+        try {
+            return InetAddress.getByName(host).isLoopbackAddress();
+        } catch (UnknownHostException e) {
+            return false;
+        }
+    }
+}
