@@ -174,6 +174,8 @@ class ReadinessTest {
         held.add(behind);
         append(1);
         awaitNotReady(behind, "apply hangs: entries up to ");
+        Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(quorateStatus())
+                .contains(behind + ": apply of shard " + SHARD + " has blocked thread ", "org.awaitility."));
         append(MANY);
         awaitNotReady(behind, " entries behind: applied ");
         assertThat(isReady(leader())).isTrue();

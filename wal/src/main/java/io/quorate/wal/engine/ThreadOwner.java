@@ -23,13 +23,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Hands out named pools, timers and tasks, and ends those that are left when it stops. A part that may stop earlier than its owner
  * takes a {@link #child}. All threads are daemons, and none starts before it has work. The threads of a pool or timer carry its name and
- * a number. Thread-safe.
+ * a number. A {@link ThreadWatch} knows the work of each. Thread-safe.
  */
 public final class ThreadOwner {
     /** A hung disk or application must not keep a node from closing. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private static final long IDLE_SECONDS = 10;
+
+    private static final Work TASK = Work.of("a task", Work.Pace.ANY);
+    private static final Work PERIODIC = Work.of("periodic work", Work.Pace.STEADY);
 
     /** What happens to work when its owner stops. */
     public enum Stop {
@@ -43,6 +46,9 @@ public final class ThreadOwner {
 
     /** The context class loader of its threads, whichever thread causes their creation. */
     private final ClassLoader loader;
+
+    /** Shared with its parent and children. */
+    private final ThreadWatch watch;
 
     /** The threads of this owner and its descendants that have been started and have not ended. */
     private final Set<Owned> running = ConcurrentHashMap.newKeySet();
@@ -60,6 +66,12 @@ public final class ThreadOwner {
     private ThreadOwner(Optional<ThreadOwner> parent) {
         this.parent = parent;
         this.loader = parent.map(owner -> owner.loader).orElseGet(ContextLoader::usable);
+        this.watch = parent.map(owner -> owner.watch).orElseGet(ThreadWatch::new);
+    }
+
+    /** Returns the watch over the threads of this owner, its ancestors and their descendants. */
+    public ThreadWatch watch() {
+        return watch;
     }
 
     /** Returns an owner that stops with this one at the latest. This one awaits its threads even if it has stopped earlier. */
@@ -75,7 +87,12 @@ public final class ThreadOwner {
 
     /** Returns a pool whose threads stay when they are idle. Its queue has no bound. */
     public ThreadPoolExecutor fixedPool(String name, int threads, Stop stop) {
-        return adopt(new Pool(name, threads, threads, new LinkedBlockingQueue<>()), stop);
+        return fixedPool(name, threads, stop, TASK);
+    }
+
+    /** The same for tasks whose pace is known. */
+    public ThreadPoolExecutor fixedPool(String name, int threads, Stop stop, Work work) {
+        return adopt(new Pool(workers(name, work, false), threads, threads, new LinkedBlockingQueue<>()), stop);
     }
 
     /** Returns a pool whose threads end when they are idle. Its queue has no bound. */
@@ -85,9 +102,10 @@ public final class ThreadOwner {
 
     /** Returns a pool whose threads end when they are idle. It rejects a task if {@code maxWaiting} already wait, which may be zero. */
     public ThreadPoolExecutor pool(String name, int threads, int maxWaiting, Stop stop) {
+        ThreadFactory workers = workers(name, TASK, false);
         Pool pool = maxWaiting == 0
-                ? new Pool(name, 0, threads, new SynchronousQueue<>())
-                : new Pool(name, threads, threads, new LinkedBlockingQueue<>(maxWaiting));
+                ? new Pool(workers, 0, threads, new SynchronousQueue<>())
+                : new Pool(workers, threads, threads, new LinkedBlockingQueue<>(maxWaiting));
         pool.allowCoreThreadTimeOut(true);
         return adopt(pool, stop);
     }
@@ -104,7 +122,22 @@ public final class ThreadOwner {
 
     /** Returns a timer. Once it is shut down, it drops the tasks that are not due. */
     public ScheduledThreadPoolExecutor timer(String name, int threads, Stop stop) {
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(threads, tasks(name, Stop.FINISH)) {
+        return timer(name, threads, stop, PERIODIC);
+    }
+
+    /** The same for tasks with another pace than {@link Work.Pace#STEADY}. */
+    public ScheduledThreadPoolExecutor timer(String name, int threads, Stop stop, Work work) {
+        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(threads, workers(name, work, true)) {
+            @Override
+            protected void beforeExecute(Thread thread, Runnable task) {
+                beginTask();
+            }
+
+            @Override
+            protected void afterExecute(Runnable task, Throwable failure) {
+                endTask();
+            }
+
             @Override
             protected void terminated() {
                 forget(this);
@@ -131,13 +164,36 @@ public final class ThreadOwner {
      * for its result; with {@link Stop#INTERRUPT}, it is then interrupted from the beginning.
      */
     public Thread task(String name, Stop stop, Runnable work) {
-        return new Owned(name, stop, work);
+        return new Owned(name, stop, () -> watch.run(TASK, work));
     }
 
     /** Returns a source of {@linkplain #task tasks} that are named by a prefix and a number. */
     public ThreadFactory tasks(String prefix, Stop stop) {
         AtomicInteger number = new AtomicInteger();
         return work -> task(prefix + "-" + number.incrementAndGet(), stop, work);
+    }
+
+    /** The executor itself interrupts these threads, if they are to be interrupted. */
+    private ThreadFactory workers(String prefix, Work work, boolean ofTimer) {
+        AtomicInteger number = new AtomicInteger();
+        return loop -> new Worker(prefix + "-" + number.incrementAndGet(), loop, work, ofTimer);
+    }
+
+    private void beginTask() {
+        if (Thread.currentThread() instanceof Worker worker) {
+            worker.call = watch.begin(worker.work);
+        }
+    }
+
+    private static void endTask() {
+        if (Thread.currentThread() instanceof Worker worker) {
+            worker.call.end();
+        }
+    }
+
+    /** Returns true on the thread of a timer, which must not run a user's callback. */
+    public static boolean isOnTimer() {
+        return Thread.currentThread() instanceof Worker worker && worker.ofTimer;
     }
 
     /** Returns the name that an owner gave to a thread, even if its work has renamed it; nothing for any other thread. */
@@ -234,10 +290,19 @@ public final class ThreadOwner {
         parent.ifPresent(owner -> owner.ended(thread));
     }
 
-    /** The pool itself interrupts its threads, if they are to be interrupted. */
     private final class Pool extends ThreadPoolExecutor {
-        Pool(String name, int core, int max, BlockingQueue<Runnable> queue) {
-            super(core, max, IDLE_SECONDS, TimeUnit.SECONDS, queue, tasks(name, Stop.FINISH));
+        Pool(ThreadFactory workers, int core, int max, BlockingQueue<Runnable> queue) {
+            super(core, max, IDLE_SECONDS, TimeUnit.SECONDS, queue, workers);
+        }
+
+        @Override
+        protected void beforeExecute(Thread thread, Runnable task) {
+            beginTask();
+        }
+
+        @Override
+        protected void afterExecute(Runnable task, Throwable failure) {
+            endTask();
         }
 
         @Override
@@ -246,8 +311,22 @@ public final class ThreadOwner {
         }
     }
 
+    /** A thread of a pool or a timer. */
+    private final class Worker extends Owned {
+        private final Work work;
+        private final boolean ofTimer;
+        /** Of its current or last task. */
+        private ThreadWatch.Call call;
+
+        Worker(String name, Runnable loop, Work work, boolean ofTimer) {
+            super(name, Stop.FINISH, loop);
+            this.work = work;
+            this.ofTimer = ofTimer;
+        }
+    }
+
     /** The owner knows a thread from its start, so one that is never started needs no cleanup. */
-    private final class Owned extends Thread {
+    private class Owned extends Thread {
         private final String givenName;
         private final Stop stop;
 

@@ -67,6 +67,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                         Code.IDEMPOTENCY_KEYS_FULL,
                         Code.MERGE_FAILING),
                 ""));
+        problems.add(some(messages(Code.THREAD_BLOCKED), ""));
         problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
         problems.add(some(
                 messages(

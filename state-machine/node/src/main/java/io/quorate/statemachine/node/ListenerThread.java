@@ -4,6 +4,8 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.ThreadWatch;
+import io.quorate.wal.engine.Work;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -19,13 +21,17 @@ final class ListenerThread {
     private final String name;
     private final ListenerQueue queue;
     private final Thread thread;
+    private final ThreadWatch watch;
+    private final Work work;
 
     /** @param first runs on the thread before any call */
     ListenerThread(NodeId node, ShardId shard, ListenerQueue queue, ThreadOwner threads, Runnable first) {
         this.name = node + "/" + shard;
         this.queue = queue;
+        this.watch = threads.watch();
+        this.work = Work.of("a listener", shard, Work.Pace.PROMPT);
         this.thread = threads.task(node + "-listener-" + shard, Stop.FINISH, () -> {
-            first.run();
+            watch.run(work, first);
             deliver();
         });
     }
@@ -45,7 +51,7 @@ final class ListenerThread {
                 if (call.isEmpty()) {
                     return;
                 }
-                call.get().run();
+                watch.run(work, call.get());
             } catch (InterruptedException e) {
                 log.debug(
                         "[{}] a listener's thread was interrupted; it ends only when the listener is closed", name, e);

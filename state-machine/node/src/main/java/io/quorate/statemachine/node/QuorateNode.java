@@ -298,6 +298,7 @@ public final class QuorateNode implements AutoCloseable {
                     connector,
                     client::routeOwnNode);
             modules.attach(stripes.healthModule());
+            modules.attach(new BlockedThreadsModule());
             modules.attach(new RecoveryOperations(chunks));
             modules.attach(new RepairModule(setAside, config.seeds()));
             modules.attach(duties);

@@ -67,6 +67,7 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         IDEMPOTENCY_KEYS_FULL(Severity.WARNING, "Send fewer keys; below feature level 10, run 'shards upgrade'."),
         MERGE_FAILING(Severity.WARNING, "Repair the function, or resolve the keys of 'quorate conflicts list'."),
         STORE_STALLED(Severity.WARNING, "Raise 'backgroundThreads', write less, or use a faster disk."),
+        THREAD_BLOCKED(Severity.WARNING, "Repair the code or the device that the message names, or restart the node."),
         LOG_RETAINED(Severity.WARNING, "Bring back or remove the reader or voter that the message names."),
         STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
         ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),

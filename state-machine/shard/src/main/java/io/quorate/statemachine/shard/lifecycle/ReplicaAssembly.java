@@ -54,6 +54,7 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
         Duration interval = state.checkpointInterval().orElse(host.settings().checkpointInterval());
         KeptLog kept = host.settings().kept().get();
         ReplicaDriver driver = new ReplicaDriver(state, health, kept);
+        driver.watchWith(node.executors().threads().watch());
         driver.runAs(host.settings().self().toString());
         ConsensusGroup consensus = engine.apply(driver);
         LogKeeper keeper = new LogKeeper(driver, kept, consensus, node);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.write;
 
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.stripe.ColdSegment;
@@ -35,7 +36,9 @@ record ReserveUse(ShardContext shard) {
 
     private boolean freesSpace(Bytes command) {
         try {
-            return shard.state().freesSpace(command);
+            Work work = Work.of("freesSpace", shard.descriptor().shard(), Work.Pace.PROMPT);
+            return shard.node().executors().threads().watch().get(work, () -> shard.state()
+                    .freesSpace(command));
         } catch (RuntimeException malformed) {
             return false;
         }

@@ -9,6 +9,8 @@ import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.GroupListener;
 import io.quorate.wal.engine.LogGuard;
 import io.quorate.wal.engine.StateCheckpoint;
+import io.quorate.wal.engine.ThreadWatch;
+import io.quorate.wal.engine.Work;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Lsn;
@@ -41,10 +43,13 @@ public final class ReplicaDriver implements GroupListener {
     private final AppliedState state;
     private final ReplicaHealth health;
     private final KeptLog kept;
+    private final Work applying;
+    private final Work opening;
 
     private volatile String name;
     private volatile GroupEvents events;
     private volatile ApplyLedger ledger;
+    private volatile ThreadWatch watch = new ThreadWatch();
     private Consumer<Position> stored;
     private GatheredEntries gathered;
 
@@ -55,12 +60,19 @@ public final class ReplicaDriver implements GroupListener {
         this.state = state;
         this.health = health;
         this.kept = kept;
+        this.applying = Work.of("apply", state.descriptor().shard(), Work.Pace.PROMPT);
+        this.opening = Work.of("opening the state", state.descriptor().shard(), Work.Pace.STEADY);
         this.name = state.descriptor().shard().value();
     }
 
     /** Sets who is told of events, before the engine makes its first call. */
     public void listen(GroupEvents listener) {
         events = listener;
+    }
+
+    /** Sets what reports an apply or an opening that does not return. Both run on the engine's threads. */
+    public void watchWith(ThreadWatch threads) {
+        watch = threads;
     }
 
     /** Sets the member's name for the log. */
@@ -107,7 +119,13 @@ public final class ReplicaDriver implements GroupListener {
     }
 
     private boolean openState(BooleanSupplier abandon, boolean orHalt) throws IOException {
-        Optional<Position> opened = state.open(abandon, orHalt);
+        ThreadWatch.Call call = watch.begin(opening);
+        Optional<Position> opened;
+        try {
+            opened = state.open(abandon, orHalt);
+        } finally {
+            call.end();
+        }
         opened.ifPresent(at -> {
             gathered.clear();
             kept.opened(at.index());
@@ -138,11 +156,14 @@ public final class ReplicaDriver implements GroupListener {
      * @return the outcomes of its records; empty if the replica halted
      */
     public Optional<List<AppendOutcome>> applyBatch(ChosenEntry entry, boolean last) {
+        ThreadWatch.Call call = watch.begin(applying);
         try {
             return Optional.of(gathered.apply(entry, last));
         } catch (RuntimeException | IOException | Error e) {
             halt(entry.index(), e);
             return Optional.empty();
+        } finally {
+            call.end();
         }
     }
 
@@ -161,10 +182,13 @@ public final class ReplicaDriver implements GroupListener {
         if (gathered == null) {
             return;
         }
+        ThreadWatch.Call call = watch.begin(applying);
         try {
             gathered.commit();
         } catch (RuntimeException | IOException | Error e) {
             halt(state.position().index(), e);
+        } finally {
+            call.end();
         }
     }
 

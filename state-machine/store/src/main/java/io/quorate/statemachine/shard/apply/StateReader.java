@@ -234,7 +234,8 @@ public final class StateReader {
 
     /** As {@link StoredArchiveMark#read}. */
     public Optional<SlotCommand> archiveMark() {
-        StateStore open = enter();
+        // A replacement of the store waits for every query, and the status must not wait with it.
+        StateStore open = opened(use.tryEnter());
         try {
             Position position = open.position();
             ArchiveMark mark = archiveMark
@@ -264,7 +265,11 @@ public final class StateReader {
 
     /** Begins a use of the store, to be ended by {@link SharedUse#exit}. */
     StateStore enter() {
-        if (!use.enter()) {
+        return opened(use.enter());
+    }
+
+    private StateStore opened(boolean entered) {
+        if (!entered) {
             throw unavailable("the replica is closed");
         }
         StateStore open = store.get();
