@@ -1,7 +1,9 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.wal.engine.FairPool;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
@@ -10,7 +12,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 /**
  * What the replicas of a node share. The queues are bounded by their users, which have a few tasks per replica and peer.
  *
- * @param loops runs the event loops, which also write to the stores
+ * @param loops runs the event loops, which also write to the stores and call merge functions
  * @param disk appends to the logs
  * @param readers reads ranges for other replicas
  * @param uploads writes and reads checkpoints for other replicas; it has its own bound, because they repeat requests that time out
@@ -27,6 +29,7 @@ record GossipThreads(
     private static final int DISK_THREADS = 8;
     private static final int READER_THREADS = 4;
     private static final int MAX_WAITING_UPLOADS = 64;
+    private static final Duration SLOW_LOOP = Duration.ofMillis(200);
 
     static GossipThreads create(String node, ThreadOwner parent) {
         ThreadOwner owner = parent.child();
@@ -39,9 +42,10 @@ record GossipThreads(
                             ? node + " is stopping"
                             : MAX_WAITING_UPLOADS + " checkpoint requests already wait on " + node);
         });
+        ScheduledExecutorService timer = owner.timer(node + "-gossip-timer", Stop.FINISH);
         return new GossipThreads(
-                owner.timer(node + "-gossip-timer", Stop.FINISH),
-                owner.fixedPool(node + "-gossip-loop", loops, Stop.FINISH),
+                timer,
+                new FairPool(owner, node + "-gossip-loop", new FairPool.Size(loops, SLOW_LOOP), Stop.FINISH, timer),
                 owner.fixedPool(node + "-gossip-disk", DISK_THREADS, Stop.FINISH),
                 owner.fixedPool(node + "-gossip-reader", READER_THREADS, Stop.FINISH),
                 uploads,

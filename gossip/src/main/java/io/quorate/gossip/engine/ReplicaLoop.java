@@ -10,6 +10,8 @@ import io.quorate.gossip.replication.WriteRefusal;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.gossip.wire.ReplicationPacket;
 import io.quorate.wal.engine.EventLoop;
+import io.quorate.wal.engine.FairPool;
+import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -94,7 +96,8 @@ final class ReplicaLoop {
         core.admitOnly(batch -> space.admits(batch) && clock.admits(batch));
         this.durableVersion =
                 replicaLog.state().replicas().map(ReplicaSet::version).orElse(-1L);
-        this.loop = new EventLoop(parts.threads().loops());
+        this.loop = new EventLoop(FairPool.lane(
+                parts.threads().loops(), Work.of("the event loop", parts.shard().shard(), Work.Pace.PROMPT), 1));
         this.writes = new ClientWrites(self, core, space);
         this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
         this.links = new ReplicaLinks(parts, file, name);

@@ -89,7 +89,7 @@ public interface Application {
 
     /**
      * Checks a client's command on the leader, before it is logged. A rejected command takes no LSN, and its append ends with the reason
-     * {@link io.quorate.wal.log.RejectReason#INVALID}. Network threads call this concurrently, so it must be quick and must not block.
+     * {@link io.quorate.wal.log.RejectReason#INVALID}. The shard's other writes wait for it, so it must be quick. It may be called concurrently.
      *
      * <p>It is not called in replay, on a standby or for a timer, and another build may have logged a command that this one rejects.
      * {@link #apply} must therefore still refuse a bad command.

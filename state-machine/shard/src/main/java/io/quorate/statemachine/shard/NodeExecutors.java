@@ -1,24 +1,35 @@
 package io.quorate.statemachine.shard;
 
+import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.rocksdb.ParallelReads;
 import io.quorate.statemachine.shard.batch.SubmissionTurns;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.FairPool;
+import io.quorate.wal.engine.FairPool.Size;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.Work;
+import io.quorate.wal.engine.Work.Pace;
+import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads that all shards of a node share.
+ * Threads that all shards of a node share. Outside code and reads of the disk run on {@link FairPool}s, so that one shard cannot take them.
  *
  * @param scheduler short timed work: deadlines, asking again
  * @param heartbeats nothing else: others take this node's leaders for dead where it is late
  * @param workers what others wait for and is soon done: submission of batches under load, waiting appends, elections
  * @param submissions which shard submits its next batch
- * @param queries what applications answer: takes as long as they take, and nothing but queries waits for it
+ * @param queries calls of applications outside apply, which take as long as they take: queries, and the checks of commands and timers
  * @param background what takes long and may wait: checkpoints, digests, opening and closing of groups
  * @param readers reads of logs by LSN, which wait for the disk; each shard bounds how many it asks for
  * @param cold reads of log that lies on other nodes, which wait for these
@@ -52,6 +63,13 @@ public record NodeExecutors(
     private static final int READER_THREADS = 2;
     private static final int COLD_THREADS = 4;
     private static final int JOURNAL_THREADS = 2;
+
+    private static final Work CALLBACK = Work.of("a callback", Pace.PROMPT);
+
+    private static final Duration SLOW_CALL = Duration.ofMillis(50);
+    private static final Duration SLOW_IO = Duration.ofSeconds(1);
+    /** Checkpoints that run side by side compete for the disk and its space, so only long ones are passed. */
+    private static final Duration SLOW_BACKGROUND = Duration.ofSeconds(5);
 
     /** Takes over executors that the caller has made. */
     @SuppressWarnings("checkstyle:ParameterNumber") // Released builds have this constructor.
@@ -141,6 +159,47 @@ public record NodeExecutors(
         return size() / 2;
     }
 
+    /** Returns a new lane for calls of a shard's application. */
+    public Executor applicationLane(String kind, ShardId shard, int maxRunning) {
+        return FairPool.lane(queries, Work.of(kind, shard, Pace.PROMPT), maxRunning);
+    }
+
+    /** Returns a new lane that runs long work of a shard, one task at a time. */
+    public Executor backgroundLane(String kind, ShardId shard) {
+        return FairPool.lane(background, Work.of(kind, shard, Pace.STEADY), 1);
+    }
+
+    /**
+     * Returns a future for a caller whose callbacks may block. It ends as the given one does, but never on a timer's thread, which keeps
+     * the deadlines of all shards.
+     */
+    public <T> CompletableFuture<T> forCaller(CompletableFuture<T> result) {
+        if (result.isDone() || DeferredWakeups.isDeferring()) {
+            return result;
+        }
+        CompletableFuture<T> relayed = new CompletableFuture<>();
+        result.whenComplete((value, failure) -> leaveTimer(() -> {
+            if (failure == null) {
+                relayed.complete(value);
+            } else {
+                relayed.completeExceptionally(failure);
+            }
+        }));
+        return relayed;
+    }
+
+    private void leaveTimer(Runnable completion) {
+        if (!ThreadOwner.isOnTimer()) {
+            completion.run();
+            return;
+        }
+        try {
+            queries.execute(() -> threads.watch().run(CALLBACK, completion));
+        } catch (RejectedExecutionException nodeIsClosing) {
+            completion.run();
+        }
+    }
+
     private static ExecutorService prefetchPool(String name, ThreadOwner threads) {
         ThreadPoolExecutor pool = threads.pool(name, Math.max(ParallelReads.MAX_READERS, size()), 0, Stop.INTERRUPT);
         pool.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
@@ -153,17 +212,23 @@ public record NodeExecutors(
 
     public static NodeExecutors create(String node) {
         ThreadOwner threads = new ThreadOwner();
-        ExecutorService workers = threads.fixedPool(node + "-worker", Math.max(WORKER_THREADS, size()), Stop.INTERRUPT);
+        ExecutorService workers = threads.fixedPool(
+                node + "-worker", Math.max(WORKER_THREADS, size()), Stop.INTERRUPT, Work.of("a task", Pace.STEADY));
+        ScheduledExecutorService timer =
+                threads.timer(node + "-timer", 1, Stop.INTERRUPT, Work.of("periodic work", Pace.PROMPT));
+        BiFunction<String, Size, ExecutorService> fair =
+                (name, size) -> new FairPool(threads, node + "-" + name, size, Stop.INTERRUPT, timer);
         return new NodeExecutors(
-                threads.timer(node + "-timer", Stop.INTERRUPT),
-                threads.timer(node + "-heartbeat", Stop.INTERRUPT),
+                timer,
+                threads.timer(node + "-heartbeat", 1, Stop.INTERRUPT, Work.of("a heartbeat", Pace.PROMPT)),
                 workers,
                 new SubmissionTurns(size(), workers),
-                threads.fixedPool(node + "-query", size(), Stop.INTERRUPT),
-                threads.fixedPool(node + "-background", BACKGROUND_THREADS, Stop.INTERRUPT),
-                threads.fixedPool(node + "-log-reader", READER_THREADS, Stop.INTERRUPT),
-                threads.fixedPool(node + "-cold-reader", COLD_THREADS, Stop.INTERRUPT),
-                threads.fixedPool(node + "-journal", JOURNAL_THREADS, Stop.INTERRUPT),
+                // Callers wait for what is queued here. A replica that closes interrupts its own queries.
+                new FairPool(threads, node + "-query", new Size(size(), SLOW_CALL), Stop.FINISH, timer),
+                fair.apply("background", new Size(BACKGROUND_THREADS, SLOW_BACKGROUND)),
+                fair.apply("log-reader", new Size(READER_THREADS, SLOW_IO)),
+                fair.apply("cold-reader", new Size(COLD_THREADS, SLOW_BACKGROUND)),
+                fair.apply("journal", new Size(JOURNAL_THREADS, SLOW_IO)),
                 threads.cachedPool(node + "-read-callback", Stop.INTERRUPT),
                 prefetchPool(node + "-prefetch", threads),
                 threads.pool(node + "-compaction", 1, Stop.INTERRUPT),

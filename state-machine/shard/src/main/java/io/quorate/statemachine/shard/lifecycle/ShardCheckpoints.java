@@ -3,16 +3,18 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateDigest;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Makes checkpoints of one shard's replica, and lets the engine's log behind them go. */
+/** Makes checkpoints and digests of one shard's replica, and lets the engine's log behind them go. */
 final class ShardCheckpoints {
     private static final Logger log = LoggerFactory.getLogger(ShardCheckpoints.class);
 
@@ -23,19 +25,32 @@ final class ShardCheckpoints {
     private final ReplicaDriver machine;
     private final LogKeeper keeper;
     private final BooleanSupplier shortOfSpace;
+    private final Executor lane;
+    private final Executor digests;
 
     ShardCheckpoints(ShardContext shard, ReplicaDriver machine, LogKeeper keeper, BooleanSupplier shortOfSpace) {
         this.keeper = keeper;
         this.shortOfSpace = shortOfSpace;
         this.shard = shard;
         this.machine = machine;
+        this.lane = shard.node()
+                .executors()
+                .backgroundLane("a checkpoint", shard.descriptor().shard());
+        this.digests = shard.node()
+                .executors()
+                .backgroundLane("a digest", shard.descriptor().shard());
+    }
+
+    /** As {@link io.quorate.statemachine.host.HostedShard#digest}. */
+    CompletableFuture<StateDigest> digest() {
+        return CompletableFuture.supplyAsync(shard.state().reader()::digest, digests);
     }
 
     /** As {@link io.quorate.statemachine.host.HostedShard#checkpoint}. */
     CompletableFuture<Lsn> make(Duration timeout) {
         return shard.group()
                 .prepareCheckpoint()
-                .thenApplyAsync(prepared -> makeNow(), shard.node().executors().background())
+                .thenApplyAsync(prepared -> makeNow(), lane)
                 .thenCompose(position -> keeper.compact(timeout).thenApply(compacted -> position.lsn()));
     }
 

@@ -122,10 +122,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 shared.executors().cold());
         this.slots = new ShardSlots(descriptor.shard().value(), state, committed, cold, system);
         committed.segments().fsyncs().ifPresent(timer -> metrics.add("slot.fsync", timer));
-        metrics.gauge("slots", () -> state.facts().slots().size());
-        metrics.gauge("slots.invalidated", slots::invalidated);
-        metrics.gauge("slot.lag.entries", () -> slots.most(SlotStatus::lagEntries));
-        metrics.gauge("slot.held.bytes", () -> slots.most(SlotStatus::heldBytes));
+        slots.reportTo(metrics);
         this.tailer =
                 new LogTailer(group, state, committed, cold, shared.executors().readers());
         this.shipping = new LogShipping(
@@ -197,6 +194,11 @@ final class ShardReplica implements HostedShard, GroupEvents {
     }
 
     @Override
+    public CompletableFuture<AppendOutcome> append(LogRecord record, WriteConcern concern, Duration timeout) {
+        return shared.executors().forCaller(HostedShard.super.append(record, concern, timeout));
+    }
+
+    @Override
     public void appendAll(List<LogRecord> records, WriteConcern concern, Duration timeout, AppendListener listener) {
         appendAll(records, concern, timeout, false, listener);
     }
@@ -246,7 +248,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     @Override
     public CompletableFuture<Lsn> readBarrier(ReadConsistency consistency, Duration timeout) {
         activity().noteWork();
-        return gate.read(() -> reads.readBarrier(consistency, timeout));
+        return shared.executors().forCaller(gate.read(() -> reads.readBarrier(consistency, timeout)));
     }
 
     @Override
@@ -259,7 +261,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
             return reads.query(query, consistency, timeout);
         }
         activity().noteWork();
-        return gate.read(() -> reads.query(query, consistency, timeout));
+        return shared.executors().forCaller(gate.read(() -> reads.query(query, consistency, timeout)));
     }
 
     /** As {@link ShardReads#confirmedIndex}. */
@@ -301,8 +303,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<StateDigest> digest() {
-        return CompletableFuture.supplyAsync(
-                state.reader()::digest, shared.executors().background());
+        return checkpoints.digest();
     }
 
     @Override
@@ -327,7 +328,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public boolean isIdle() {
-        return appends.batcher().isIdle();
+        return appends.isIdle();
     }
 
     /** Nothing is in consensus that will still be answered. */
@@ -412,7 +413,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     /** Called about once a second, by one thread. */
     void watch(long nowNanos) {
-
         standstill.look(nowNanos);
         if (context.leads()) {
             slots.invalidateGreedy();

@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.log;
 
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.shard.apply.AppliedState;
+import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.write.SystemAppends;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.EntryKind;
@@ -123,5 +124,12 @@ public final class ShardSlots {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    public void reportTo(ShardMetrics metrics) {
+        metrics.gauge("slots", () -> state.facts().slots().size());
+        metrics.gauge("slots.invalidated", this::invalidated);
+        metrics.gauge("slot.lag.entries", () -> most(SlotStatus::lagEntries));
+        metrics.gauge("slot.held.bytes", () -> most(SlotStatus::heldBytes));
     }
 }

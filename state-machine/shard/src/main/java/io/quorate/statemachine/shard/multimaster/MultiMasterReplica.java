@@ -11,7 +11,6 @@ import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.shard.NodeContext;
-import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ServingGate;
 import io.quorate.statemachine.shard.apply.CheckpointSchedule;
 import io.quorate.statemachine.shard.apply.StoreUpkeep;
@@ -51,6 +50,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 
 /** A replica of a shard without a leader, as the node serves it. It refuses what needs a total order. Thread-safe. */
 public final class MultiMasterReplica implements HostedShard {
@@ -61,6 +61,8 @@ public final class MultiMasterReplica implements HostedShard {
     private final CheckpointSchedule schedule;
     private final ShardMetrics metrics;
     private final QueryRunner queries;
+    private final Executor checkpoints;
+    private final Executor digests;
     private final ServingGate gate;
     private volatile boolean closed;
 
@@ -80,10 +82,9 @@ public final class MultiMasterReplica implements HostedShard {
         store.upkeep().reportTo(metrics);
         group.gauges().forEach((name, gauge) -> metrics.gauge(name, gauge::getAsLong));
         this.queries = new QueryRunner(
-                descriptor.shard(),
-                query -> new QueryResult(applied(), group.query(query)),
-                node.executors().queries(),
-                NodeExecutors.queriesOfAShard());
+                descriptor.shard(), query -> new QueryResult(applied(), group.query(query)), node.executors());
+        this.checkpoints = node.executors().backgroundLane("a checkpoint", descriptor.shard());
+        this.digests = node.executors().backgroundLane("a digest", descriptor.shard());
         this.gate = node.gates().apply(this);
     }
 
@@ -237,7 +238,7 @@ public final class MultiMasterReplica implements HostedShard {
                 answer.completeExceptionally(Completions.cause(failure));
             }
         });
-        return answer;
+        return node.executors().forCaller(answer);
     }
 
     @Override
@@ -247,15 +248,14 @@ public final class MultiMasterReplica implements HostedShard {
 
     @Override
     public CompletableFuture<StateDigest> digest() {
-        return CompletableFuture.supplyAsync(group::digest, node.executors().background())
+        return CompletableFuture.supplyAsync(group::digest, digests)
                 .thenApply(found -> new StateDigest(
                         new Position(new Lsn(found.applied()), 0, found.applied(), 0), found.sha256(), found.keys()));
     }
 
     @Override
     public CompletableFuture<Lsn> checkpoint(Duration timeout) {
-        return CompletableFuture.supplyAsync(
-                this::checkpointNow, node.executors().background());
+        return CompletableFuture.supplyAsync(this::checkpointNow, checkpoints);
     }
 
     private Lsn checkpointNow() {

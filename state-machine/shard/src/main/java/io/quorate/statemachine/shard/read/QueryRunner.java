@@ -2,21 +2,27 @@ package io.quorate.statemachine.shard.read;
 
 import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadWatch;
+import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 
 /**
  * Asks the application of one shard on threads that nothing but queries waits for: how long it takes for an answer is its own
@@ -24,14 +30,19 @@ import java.util.function.Function;
  * once, another runner helps at the next tick where any still waits then, behind slow ones.
  *
  * <p>Bounded by the admission of whoever asks: a node's clients have their stream's credit and the node's bytes in work, which a
- * query holds until it is answered. It is answered by its deadline, unless it is being run by then. Thread-safe, without locks.
+ * query holds until it is answered. It is answered by its deadline, even if the application never returns. Thread-safe.
  */
 public final class QueryRunner {
     /** Queries that a runner answers before other shards have their turn on its thread. */
     private static final int TURN = 256;
 
+    /** A runner also gives way after this time, so that slow queries hold a thread for one query at a time. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
     /** Answers that are given together: whoever writes them to a client wakes up once for many. */
     private static final int TOGETHER = 128;
+
+    private static final String KIND = "a query";
 
     private record Waiting(Bytes query, long deadlineNanos, CompletableFuture<QueryResult> answer, boolean batched) {}
 
@@ -58,6 +69,9 @@ public final class QueryRunner {
     private final Function<Bytes, QueryResult> application;
     private final Executor executor;
     private final int parallelism;
+    private final ThreadWatch watch;
+    private final Work work;
+    private final LongSupplier nanos;
     /** In order of arrival. */
     private final Queue<Waiting> queue = new ConcurrentLinkedQueue<>();
     /** Given by the runner that answered them, or at the next tick where that one is at a slow query. */
@@ -65,13 +79,38 @@ public final class QueryRunner {
     /** Invariant: there is one while anything waits, or whoever made it wait is about to begin one. */
     private final AtomicInteger runners = new AtomicInteger();
 
-    /** Those that answer queries now. Guarded by itself. */
-    private final Set<Thread> threads = new HashSet<>();
+    /** Those that answer queries now, each with its latest query or null. Guarded by itself. */
+    private final Map<Thread, AtomicReference<Waiting>> threads = new HashMap<>();
 
     private volatile boolean closed;
 
     /** @param parallelism runners at once, at most; one slow query holds up all others where it is less than 2 */
     public QueryRunner(ShardId shard, Function<Bytes, QueryResult> application, Executor executor, int parallelism) {
+        this(shard, application, executor, parallelism, new ThreadWatch(), System::nanoTime);
+    }
+
+    /** Creates a runner on a lane of the node's pool. */
+    public QueryRunner(ShardId shard, Function<Bytes, QueryResult> application, NodeExecutors node) {
+        this(
+                shard,
+                application,
+                node.applicationLane(KIND, shard, NodeExecutors.queriesOfAShard()),
+                NodeExecutors.queriesOfAShard(),
+                node.threads().watch(),
+                System::nanoTime);
+    }
+
+    @SuppressWarnings("checkstyle:ParameterNumber") // Tests supply the threads and the clock.
+    QueryRunner(
+            ShardId shard,
+            Function<Bytes, QueryResult> application,
+            Executor executor,
+            int parallelism,
+            ThreadWatch watch,
+            LongSupplier nanos) {
+        this.watch = watch;
+        this.work = Work.of(KIND, shard, Work.Pace.PROMPT);
+        this.nanos = nanos;
         this.shard = shard;
         this.application = application;
         this.executor = executor;
@@ -113,13 +152,16 @@ public final class QueryRunner {
 
     private void run() {
         Thread thread = Thread.currentThread();
+        AtomicReference<Waiting> latest = new AtomicReference<>();
         synchronized (threads) {
-            threads.add(thread);
+            threads.put(thread, latest);
         }
+        ThreadWatch.Call call = watch.begin(work);
         boolean more;
         try {
-            more = answerSome();
+            more = answerSome(latest, call);
         } finally {
+            call.end();
             synchronized (threads) {
                 threads.remove(thread);
                 if (closed) {
@@ -133,11 +175,19 @@ public final class QueryRunner {
     }
 
     /** True if this runner is to go on when others have had their turn. */
-    private boolean answerSome() {
+    private boolean answerSome(AtomicReference<Waiting> latest, ThreadWatch.Call call) {
+        long began = nanos.getAsLong();
         for (int done = 1; done <= TURN; done++) {
+            long now = done == 1 ? began : nanos.getAsLong();
+            if (now - began >= TURN_NANOS && !queue.isEmpty()) {
+                give();
+                return true;
+            }
             Waiting next = queue.poll();
             if (next != null) {
-                answered.add(answer(next));
+                latest.lazySet(next);
+                call.allowUntil(next.deadlineNanos());
+                answered.add(answer(next, now));
             }
             if (next == null || done % TOGETHER == 0) {
                 give();
@@ -152,11 +202,11 @@ public final class QueryRunner {
         return true;
     }
 
-    private Answered answer(Waiting waiting) {
+    private Answered answer(Waiting waiting, long nowNanos) {
         if (closed) {
             return new Answered(waiting, null, closing());
         }
-        if (waiting.deadlineNanos() - System.nanoTime() <= 0) {
+        if (waiting.deadlineNanos() - nowNanos <= 0) {
             return new Answered(waiting, null, late());
         }
         try {
@@ -182,6 +232,11 @@ public final class QueryRunner {
     /** Called every few milliseconds: answers what is past its deadline, and helps where queries are slow. */
     public void expire(long nowNanos) {
         give();
+        for (Waiting slow : beingAnswered()) {
+            if (slow.deadlineNanos() - nowNanos <= 0) {
+                slow.answer().completeExceptionally(unanswered());
+            }
+        }
         if (queue.isEmpty()) {
             return;
         }
@@ -191,6 +246,25 @@ public final class QueryRunner {
         if (!queue.isEmpty() && mayBegin()) {
             begin();
         }
+    }
+
+    /** Returns the queries that the application has, and whose callers still wait. */
+    private List<Waiting> beingAnswered() {
+        if (runners.get() == 0) {
+            return List.of();
+        }
+        synchronized (threads) {
+            return threads.values().stream()
+                    .map(AtomicReference::get)
+                    .filter(waiting -> waiting != null && !waiting.answer().isDone())
+                    .toList();
+        }
+    }
+
+    private ReadUnavailableException unanswered() {
+        return new ReadUnavailableException(
+                RejectReason.DEADLINE,
+                "the application of shard " + shard + " did not answer the query by its deadline");
     }
 
     private ReadUnavailableException late() {
@@ -215,8 +289,13 @@ public final class QueryRunner {
         closed = true;
         refuseAll();
         give(); // no tick comes after this
+        List<Waiting> interrupted = beingAnswered();
         synchronized (threads) {
-            threads.forEach(Thread::interrupt);
+            threads.keySet().forEach(Thread::interrupt);
+        }
+        for (Waiting slow : interrupted) { // It may ignore the interrupt.
+            CompletableFuture.delayedExecutor(slow.deadlineNanos() - nanos.getAsLong(), TimeUnit.NANOSECONDS)
+                    .execute(() -> slow.answer().completeExceptionally(unanswered()));
         }
     }
 
@@ -228,6 +307,6 @@ public final class QueryRunner {
     }
 
     boolean hasWaiters() {
-        return !queue.isEmpty() || !answered.isEmpty();
+        return !queue.isEmpty() || !answered.isEmpty() || !beingAnswered().isEmpty();
     }
 }

@@ -5,12 +5,13 @@ import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.concurrent.SharedRounds;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.shard.LeaseGate;
-import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.StateReader;
 import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.topology.Peer;
+import io.quorate.wal.engine.ThreadWatch;
+import io.quorate.wal.engine.Work;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
@@ -55,12 +56,12 @@ public final class ShardReads {
         this.shard = shard;
         this.state = shard.state();
         this.probe = SharedRounds.of(shard.group()::readIndex, shard.metrics()::probed);
-        this.relay = new RoundRelay(shard.node().executors().callbacks());
+        ThreadWatch watch = shard.node().executors().threads().watch();
+        Work callback = Work.of("a read's callback", shard.descriptor().shard(), Work.Pace.PROMPT);
+        this.relay =
+                new RoundRelay(task -> shard.node().executors().callbacks().execute(() -> watch.run(callback, task)));
         this.queries = new QueryRunner(
-                shard.descriptor().shard(),
-                state.reader()::query,
-                shard.node().executors().queries(),
-                NodeExecutors.queriesOfAShard());
+                shard.descriptor().shard(), state.reader()::query, shard.node().executors());
     }
 
     /** As {@link io.quorate.statemachine.host.HostedShard#query}. */

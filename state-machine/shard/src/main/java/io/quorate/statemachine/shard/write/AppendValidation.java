@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.write;
 import static io.quorate.statemachine.shard.batch.PendingAppend.SEND_AGAIN;
 
 import io.quorate.statemachine.replica.NamedKeys;
+import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.batch.PendingAppend;
 import io.quorate.statemachine.shard.batch.RaftBatcher;
@@ -38,6 +39,7 @@ final class AppendValidation {
     private final CommandCheck check;
     private final boolean namesKeys;
     private final RaftBatcher batcher;
+    private final CheckQueue queue;
     private final BiFunction<ReadConsistency, Duration, CompletableFuture<Lsn>> barrier;
 
     AppendValidation(
@@ -50,6 +52,16 @@ final class AppendValidation {
         this.namesKeys = NamedKeys.areNamedBy(shard.state().application());
         this.batcher = batcher;
         this.barrier = barrier;
+        NodeExecutors executors = shard.node().executors();
+        this.queue = new CheckQueue(
+                executors.applicationLane(
+                        "the check of a command", shard.descriptor().shard(), NodeExecutors.queriesOfAShard()),
+                shard.node().limits());
+    }
+
+    /** Returns where the appends wait for their check. */
+    CheckQueue queue() {
+        return queue;
     }
 
     /**
@@ -59,12 +71,18 @@ final class AppendValidation {
      * @param refusal says why the shard takes no appends at the moment
      */
     void append(List<PendingAppend> group, boolean prefixOnly, Supplier<Optional<Rejected>> refusal) {
+        queue.add(group, () -> check(group, prefixOnly, refusal));
+    }
+
+    /** Asks the application, and returns what acts on its answers. */
+    private Runnable check(List<PendingAppend> group, boolean prefixOnly, Supplier<Optional<Rejected>> refusal) {
         int version = applyVersion();
         OwnedKeys owned = shard.state().ownedKeys();
         // A change of the keys is a barrier in the batcher, so what is submitted after it sees the new rules here.
         BooleanSupplier keysChanged =
                 () -> namesKeys && !shard.state().ownedKeys().rules().equals(owned.rules());
         List<PendingAppend> passed = new ArrayList<>(group.size());
+        List<PendingAppend> deferred = new ArrayList<>(0);
         List<Objection> objections = new ArrayList<>(0);
         for (PendingAppend append : group) {
             append.sendAgainIf(keysChanged);
@@ -72,17 +90,25 @@ final class AppendValidation {
             if (objection.isPresent()) {
                 objections.add(new Objection(append, objection.get()));
             } else if (prefixOnly && !objections.isEmpty()) {
-                append.answer(SEND_AGAIN);
+                deferred.add(append);
             } else {
                 passed.add(append);
             }
         }
-        if (!passed.isEmpty()) {
-            batcher.append(passed);
-        }
-        if (!objections.isEmpty()) {
-            settle(objections, () -> version != applyVersion() || keysChanged.getAsBoolean(), refusal);
-        }
+        return () -> {
+            Optional<Rejected> refused = refusal.get(); // The leader may have changed while the group waited.
+            if (refused.isPresent()) {
+                group.forEach(append -> append.answer(refused.get()));
+                return;
+            }
+            deferred.forEach(append -> append.answer(SEND_AGAIN));
+            if (!passed.isEmpty()) {
+                batcher.append(passed);
+            }
+            if (!objections.isEmpty()) {
+                settle(objections, () -> version != applyVersion() || keysChanged.getAsBoolean(), refusal);
+            }
+        };
     }
 
     private int applyVersion() {

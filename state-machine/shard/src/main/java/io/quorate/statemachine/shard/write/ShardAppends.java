@@ -485,6 +485,7 @@ public final class ShardAppends {
 
     /** Called every few milliseconds. */
     public void expire(long nowNanos) {
+        validation.ifPresent(checks -> checks.queue().expire(nowNanos));
         batcher.expire(nowNanos);
         concerns.expire(nowNanos);
         standbys.expire(nowNanos);
@@ -492,6 +493,7 @@ public final class ShardAppends {
 
     /** Takes no more. */
     public void close() {
+        validation.ifPresent(checks -> checks.queue().close());
         batcher.close();
     }
 
@@ -502,8 +504,13 @@ public final class ShardAppends {
         standbys.close();
     }
 
+    /** Returns true if no append waits for its check or its batch, or is in flight. */
+    public boolean isIdle() {
+        return validation.map(checks -> checks.queue().isIdle()).orElse(true) && batcher.isIdle();
+    }
+
     /** Returns true while {@link #expire} has a deadline to watch. */
     public boolean hasWaiters() {
-        return !batcher.isIdle() || concerns.hasWaiters() || standbys.hasWaiters();
+        return !isIdle() || concerns.hasWaiters() || standbys.hasWaiters();
     }
 }

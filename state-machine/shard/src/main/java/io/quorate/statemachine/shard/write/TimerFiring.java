@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -47,6 +48,9 @@ public final class TimerFiring {
     private final ShardContext shard;
     private final ShardAppends appends;
     private final Supplier<Optional<FencingToken>> leadership;
+    /** A round calls the application for the keys of the timers' commands. */
+    private final Executor lane;
+
     private final AtomicBoolean busy = new AtomicBoolean();
     private volatile long notBeforeNanos = System.nanoTime();
     private volatile Optional<String> problem = Optional.empty();
@@ -56,6 +60,9 @@ public final class TimerFiring {
         this.shard = shard;
         this.appends = appends;
         this.leadership = leadership;
+        this.lane = shard.node()
+                .executors()
+                .applicationLane("a round of timers", shard.descriptor().shard(), 1);
     }
 
     /** Returns a warning if the last round failed in a way that needs an operator. */
@@ -81,9 +88,7 @@ public final class TimerFiring {
                 Math.max(SHORTEST_IDLE_MILLIS, Math.min(LONGEST_IDLE_MILLIS, (timers.nextDueMillis() - logged) / 10));
         boolean wanted = timers.nextDueMillis() <= now || held.isPresent() || now - logged >= idle;
         if (wanted && nowNanos - notBeforeNanos >= 0 && busy.compareAndSet(false, true)) {
-            CompletableFuture.supplyAsync(
-                            () -> round(now, now - logged >= idle),
-                            shard.node().executors().workers())
+            CompletableFuture.supplyAsync(() -> round(now, now - logged >= idle), lane)
                     .thenCompose(this::append)
                     .whenComplete(this::ended);
         }
@@ -105,7 +110,7 @@ public final class TimerFiring {
                 .map(first -> "the commands of " + first.getValue() + " due timers name keys of shard " + first.getKey()
                         + "; they stay pending until a command of the application cancels or replaces them");
         if (held.isPresent() && due.size() < ROUND.maxEntries()) {
-            // Each round reads them again, which must not occupy a worker.
+            // Each round reads them again, which must not occupy a thread.
             notBeforeNanos = System.nanoTime() + PAUSE_FACTOR * (System.nanoTime() - began);
         }
         return due.isEmpty() && (timeIsDue || held.isEmpty()) ? List.of(TIME) : due;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.concurrent.DeferredWakeups;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadWatch;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
@@ -25,10 +26,12 @@ class QueryRunnerTest {
 
     private final List<String> asked = new ArrayList<>();
     private final long now = System.nanoTime();
+    private long clock = now;
     /** Done while the application answers. */
     private Runnable meanwhile = () -> {};
 
-    private final QueryRunner runner = new QueryRunner(new ShardId("s1"), this::application, handedOver::add, 2);
+    private final QueryRunner runner =
+            new QueryRunner(new ShardId("s1"), this::application, handedOver::add, 2, new ThreadWatch(), () -> clock);
 
     private QueryResult application(Bytes query) {
         asked.add(query.utf8());
@@ -163,10 +166,38 @@ class QueryRunnerTest {
         assertRefused(expires, RejectReason.DEADLINE);
         assertRefused(late, RejectReason.DEADLINE);
         assertThat(waits).isNotDone();
-        CompletableFuture<QueryResult> tooLate = ask("too late", System.nanoTime() - 1);
+        CompletableFuture<QueryResult> tooLate = ask("too late", now - 1);
         runOne();
         assertRefused(tooLate, RejectReason.DEADLINE);
         assertThat(asked).containsExactly("waits");
+    }
+
+    @Test
+    void aQueryThatDoesNotReturnFailsAtItsDeadline() {
+        CompletableFuture<QueryResult> stuck = ask("stuck", now + 10);
+        List<Boolean> watched = new ArrayList<>();
+        meanwhile = () -> {
+            runner.expire(now + 9);
+            watched.add(runner.hasWaiters());
+            runner.expire(now + 10);
+            watched.add(runner.hasWaiters());
+        };
+        runOne();
+        assertThat(watched).containsExactly(true, false);
+        assertRefused(stuck, RejectReason.DEADLINE);
+    }
+
+    @Test
+    void aRunnerGivesItsThreadBackAfterEachSlowQuery() {
+        CompletableFuture<QueryResult> first = ask("first");
+        ask("second");
+        meanwhile = () -> clock += Duration.ofMillis(200).toNanos();
+        runOne();
+        assertThat(first).isCompleted();
+        assertThat(asked).containsExactly("first");
+        runOne();
+        assertThat(asked).containsExactly("first", "second");
+        assertThat(handedOver).isEmpty();
     }
 
     @Test
