@@ -12,12 +12,16 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.FileImport;
+import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.route.Router;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveRestore.Until;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
@@ -39,6 +43,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -253,6 +258,27 @@ class RoutedApplicationTest {
         Files.write(files.resolve("state"), new byte[] {0, 1, 'a'});
         nodes.run(restore);
 
+        assertThat(read(client.shard(shard), "a b")).isEqualTo("a");
+    }
+
+    @Test
+    void refusedFilesLeaveTheReservationOfAnotherRestore() throws IOException {
+        Path good = Files.createDirectory(directory.resolve("good"));
+        Files.write(good.resolve("state"), new byte[] {0, 1, 'a'});
+        Path bad = Files.createDirectory(directory.resolve("bad"));
+        Files.writeString(bad.resolve("state"), "no save");
+        ShardId shard = new ShardId("contested");
+        try (ClusterAdmin admin = nodes.admin()) {
+            FileImport.run(shard, "own", 1, good, archive -> {
+                ShardRestore first = new ShardRestore(admin, archive, Optional.empty(), Until.END, (lsn, bytes) -> {});
+                ShardRecord reserved = first.reserve(shard, List.of(), 1);
+                assertThatIOException()
+                        .isThrownBy(() ->
+                                admin.createShardFrom(bad, shard, new Renames.Own(), List.of(), 1, Consensus.RAFT));
+                first.load(reserved);
+                return first.open(reserved);
+            });
+        }
         assertThat(read(client.shard(shard), "a b")).isEqualTo("a");
     }
 

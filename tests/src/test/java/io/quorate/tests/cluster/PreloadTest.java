@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.shard.lifecycle.PreloadTable;
 import io.quorate.topology.Generation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
@@ -99,6 +100,23 @@ class PreloadTest {
         Replicas.assertExactlyOnce(cluster.shard("n3", shard), MadeUpLog.upTo(20));
         assertThat(cluster.directory("n3").resolve("preloaded")).isEmptyDirectory();
         assertThatThrownBy(() -> odd.preload(shard)).hasMessageContaining("has begun here already");
+    }
+
+    @Test
+    void aRestoreFromOtherDataWaitsUntilTheFirstHasStoppedSending() throws IOException {
+        ShardDescriptor shard = startAll("n1");
+        cluster.host("n1").preload(shard);
+        PreloadTable preloads = cluster.host("n1").shards().preloads();
+        long minuteNanos = Duration.ofMinutes(1).toNanos();
+        long beforeSendingNanos = System.nanoTime();
+        assertThat(preloads.claim(shard, "first", beforeSendingNanos - minuteNanos))
+                .isTrue();
+        send("n1", MadeUpLog.shipped(1, 7));
+
+        assertThat(preloads.claim(shard, "second", beforeSendingNanos)).isFalse();
+        assertThat(preloads.claim(shard, "first", beforeSendingNanos)).isTrue();
+        assertThat(preloads.claim(shard, "second", beforeSendingNanos + minuteNanos))
+                .isTrue();
     }
 
     @Test

@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -76,6 +77,9 @@ public final class ShardRestore {
     private final Until until;
     private final Progress progress;
 
+    /** The groups whose names were free until this restore reserved them. */
+    private final Set<UUID> ownReservations = ConcurrentHashMap.newKeySet();
+
     /**
      * What came of it.
      *
@@ -113,7 +117,18 @@ public final class ShardRestore {
     public ShardRecord reserve(ShardId shard, List<NodeId> nodes, int replicas, Consensus consensus) {
         ShardOps.Create arguments = new ShardOps.Create(
                 shard, archive.manifest().application(), true, Optional.of(replicas), nodes, true, consensus, false);
-        return new ShardCreation(calls, line -> {}).reserve(arguments, calls.deadline());
+        boolean wasFree = find(shard).isEmpty();
+        ShardRecord reserved = new ShardCreation(calls, line -> {}).reserve(arguments, calls.deadline());
+        if (wasFree) {
+            ownReservations.add(reserved.descriptor().groupId());
+        }
+        return reserved;
+    }
+
+    private Optional<ShardRecord> find(ShardId shard) {
+        return calls.shards(calls.deadline()).stream()
+                .filter(record -> record.descriptor().shard().equals(shard))
+                .findAny();
     }
 
     /**
@@ -136,13 +151,15 @@ public final class ShardRestore {
 
     /**
      * Frees the name after a {@link #load} that was refused, and waits for that. After an interruption or a member's silence the name stays
-     * reserved, so that the restore can continue. A shard whose state was chosen is never removed.
+     * reserved, so that the restore can continue. A shard whose state was chosen is never removed, nor is the reservation of
+     * another restore, which may still be running or may be continued.
      *
      * @return true if the name is free; a failure to free it is added to the given one as suppressed
      */
     public boolean releaseIfRefused(ShardRecord reserved, IOException failure) {
-        if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-                .noneMatch(ShardRestore::isRefusal)) {
+        if (!ownReservations.contains(reserved.descriptor().groupId())
+                || Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                        .noneMatch(ShardRestore::isRefusal)) {
             return false;
         }
         ShardDescriptor shard = reserved.descriptor();
@@ -153,10 +170,7 @@ public final class ShardRestore {
             return Attempts.settled(
                             calls.deadline(),
                             "removal of shard " + shard.shard(),
-                            () -> calls.shards(calls.deadline()).stream()
-                                    .filter(record ->
-                                            record.descriptor().shard().equals(shard.shard()))
-                                    .findAny(),
+                            () -> find(shard.shard()),
                             left -> left.filter(record -> record.state() == ShardRecord.State.REMOVING)
                                     .isEmpty())
                     .isEmpty();

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ArchiveReading;
@@ -55,6 +56,11 @@ public final class PreloadOperations {
             host.preload(descriptor);
         } catch (IOException | IllegalArgumentException e) {
             throw failed(descriptor, e);
+        }
+        // An archive with a place may have grown since the attempt that this one continues, so it need not wait.
+        if (!host.preloads().claim(descriptor, request.manifest(), System.nanoTime()) && place.isEmpty()) {
+            throw new AdminException(
+                    AdminError.CHANGING, "another restore is loading shard " + descriptor.shard() + " from other data");
         }
         readings.compute(descriptor.groupId(), (group, before) -> {
             Optional.ofNullable(before).ifPresent(ArchiveReading::cancel);

@@ -45,6 +45,9 @@ final class Preload {
     /** An upper estimate of what a store holds in memory while it is loaded. */
     static final long MAX_UNWRITTEN_BYTES = 128 << 20;
 
+    /** A restore that has sent nothing for this long has probably ended. */
+    private static final long CLAIM_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
     private final SharedUse use = new SharedUse();
     private final AtomicBoolean storeOpen = new AtomicBoolean(true);
     private final ShardDescriptor descriptor;
@@ -54,6 +57,12 @@ final class Preload {
     private long index = FirstState.INDEX;
 
     private long receivedBytes;
+
+    /** Guarded by the table's lock. */
+    private Optional<String> claimedFor = Optional.empty();
+
+    private volatile long usedAtNanos;
+    private volatile boolean working;
 
     /** Why it takes nothing any more. */
     private volatile Optional<String> ended = Optional.empty();
@@ -83,6 +92,23 @@ final class Preload {
         return ended.isPresent();
     }
 
+    /** As {@link PreloadTable#claim}. It does not wait for a record that is being applied. */
+    boolean claim(String source, long nowNanos) {
+        boolean active = working || nowNanos - usedAtNanos < CLAIM_TIMEOUT_NANOS;
+        if (active && claimedFor.filter(other -> !other.equals(source)).isPresent()) {
+            return false;
+        }
+        usedAtNanos = nowNanos;
+        claimedFor = Optional.of(source);
+        return true;
+    }
+
+    private void endWork() {
+        usedAtNanos = System.nanoTime();
+        working = false;
+        use.exit();
+    }
+
     /** Answers as a standby does, but before anything is on disk. What cannot be applied ends it. */
     synchronized ShipAnswer take(LogRecord record) {
         if (record.kind() != EntryKind.SHIPPED && record.kind() != EntryKind.STATE) {
@@ -90,13 +116,14 @@ final class Preload {
         }
         if (ended.isEmpty() && use.enter()) {
             try {
+                working = true;
                 receivedBytes += record.length();
                 return answer(apply(record));
             } catch (RuntimeException | Error e) { // as a replica, which parks
                 log.error("[{}] cannot be preloaded", descriptor.shard(), e);
                 ended = Optional.of("shard " + descriptor.shard() + " cannot be preloaded: " + e.getMessage());
             } finally {
-                use.exit();
+                endWork();
             }
         }
         return ShipAnswer.refused(RejectReason.INVALID, ended.get());
@@ -156,9 +183,10 @@ final class Preload {
             throw new IOException(ended.orElseThrow());
         }
         try {
+            working = true;
             return sealInto(into);
         } finally {
-            use.exit();
+            endWork();
         }
     }
 

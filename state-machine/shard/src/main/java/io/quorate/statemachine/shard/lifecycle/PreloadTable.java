@@ -60,6 +60,17 @@ public final class PreloadTable {
     }
 
     /**
+     * Reserves a preload for the restores of one source, because the first part of a state replaces an unfinished other one.
+     *
+     * @param nowNanos from {@link System#nanoTime}
+     * @return false while a restore from another source is sending to it
+     */
+    public synchronized boolean claim(ShardDescriptor descriptor, String source, long nowNanos) {
+        Preload preload = open.get(descriptor.groupId());
+        return preload == null || preload.claim(source, nowNanos);
+    }
+
+    /**
      * Applies what a restore has sent; empty if its shard is not being preloaded here. Blocking. A primary's leader, which names its epoch, is not
      * heard: it would take the answer for a promise that its entries are durable.
      */
