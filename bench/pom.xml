@@ -39,13 +39,34 @@
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <executions>
               <execution>
-                <phase>package</phase>
+                <phase>prepare-package</phase>
                 <goals><goal>makeBom</goal></goals>
                 <configuration>
                   <projectType>application</projectType>
                   <includeProvidedScope>false</includeProvidedScope>
                   <outputFormat>json</outputFormat>
                   <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <!-- Maven does not see the libraries inside a jar. The program runs from its source, because a release compiles no tests. -->
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bundled-libraries</id>
+                <phase>package</phase>
+                <goals><goal>exec</goal></goals>
+                <configuration>
+                  <executable>${java.home}/bin/java</executable>
+                  <arguments>
+                    <argument>-cp</argument>
+                    <classpath/>
+                    <argument>${project.build.testSourceDirectory}/io/quorate/cli/dist/BundledLibraries.java</argument>
+                    <argument>${project.build.directory}/bom.json</argument>
+                  </arguments>
                 </configuration>
               </execution>
             </executions>
@@ -170,6 +191,18 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <!-- For ThirdPartyNoticesTest. -->
+          <execution>
+            <id>shipped-jars</id>
+            <phase>generate-test-resources</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <skip>${maven.test.skip}</skip>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>io.quorate</excludeGroupIds>
+              <outputFile>${project.build.directory}/shipped-jars</outputFile>
+            </configuration>
+          </execution>
           <execution>
             <id>launcher-lib</id>
             <phase>package</phase>

@@ -32,6 +32,7 @@
       <includes>
         <include>libexec/**</include>
         <include>THIRD-PARTY.md</include>
+        <include>licenses/**</include>
         <!-- These empty files replace the class archive when one build is unpacked over another. The JVM might not notice
              that the old one is stale, because the jars of all builds have the same modification time. -->
         <include>quorate.jsa</include>

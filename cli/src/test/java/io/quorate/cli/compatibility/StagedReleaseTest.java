@@ -82,11 +82,13 @@ class StagedReleaseTest {
     @Test
     void theSbomListsEachLibraryOfTheArchive() throws Exception {
         List<String> listed = new ArrayList<>();
+        List<String> bundled = new ArrayList<>();
         new JsonMapper()
                 .readTree(staged.resolve("quorate-" + VERSION + ".cdx.json").toFile())
                 .path("components")
-                .forEach(part -> listed.add(
-                        part.path("name").asText() + "-" + part.path("version").asText() + ".jar"));
+                .forEach(part -> (part.findValuesAsText("name").contains("quorate:bundled-in") ? bundled : listed)
+                        .add(part.path("name").asText() + "-"
+                                + part.path("version").asText() + ".jar"));
 
         assertThat(tools.run("tar", "-tzf", staged.resolve("quorate-" + VERSION + ".tar.gz"))
                         .lines()
@@ -94,6 +96,9 @@ class StagedReleaseTest {
                 .map(file -> Path.of(file).getFileName().toString())
                 .isNotEmpty()
                 .containsExactlyInAnyOrderElementsOf(listed);
+        assertThat(bundled)
+                .anyMatch(jar -> jar.startsWith("netty-handler-4."))
+                .anyMatch(jar -> jar.startsWith("grpc-core-1."));
     }
 
     @Test
@@ -108,6 +113,7 @@ class StagedReleaseTest {
         try (JarFile client = new JarFile(artifact("quorate-client", ".jar").toFile())) {
             assertThat(client.getManifest().getMainAttributes().getValue("Automatic-Module-Name"))
                     .isNull();
+            assertThat(client.getEntry("META-INF/LICENSE")).isNotNull();
         }
     }
 
