@@ -59,34 +59,34 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <ratis.version>3.3.0</ratis.version>
-    <rocksdb.version>10.10.1</rocksdb.version>
-    <slf4j.version>2.0.18</slf4j.version>
+    <rocksdb.version>10.10.1.1</rocksdb.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.5.38</logback.version>
     <jackson.version>2.22.4</jackson.version>
     <openapi-generator.version>7.14.0</openapi-generator.version>
     <jakarta-annotation.version>2.1.1</jakarta-annotation.version>
     <picocli.version>4.7.7</picocli.version>
     <metrics.version>4.2.40</metrics.version>
-    <micrometer.version>1.15.4</micrometer.version>
+    <micrometer.version>1.15.12</micrometer.version>
     <simpleclient.version>0.16.0</simpleclient.version>
     <!-- Jetty is not managed below, because the tests of archive-s3 need the older Jetty of S3Proxy. -->
-    <jetty.version>12.1.15</jetty.version>
+    <jetty.version>12.1.16</jetty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <conscrypt.version>2.10.0</conscrypt.version>
     <selenium.version>4.53.0</selenium.version>
     <awssdk.version>2.59.7</awssdk.version>
     <s3proxy.version>2.9.0</s3proxy.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <zstd.version>1.5.7-29</zstd.version>
     <lz4.version>1.14.1</lz4.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <ycsb.version>0.17.0</ycsb.version>
-    <junit.version>5.14.1</junit.version>
+    <junit.version>5.14.5</junit.version>
     <!-- 1.9.3 is the last release before the licence notice changed. -->
     <jqwik.version>1.9.3</jqwik.version>
     <jmh.version>1.37</jmh.version>
     <ozone.version>1.4.1</ozone.version>
-    <hadoop.version>3.4.1</hadoop.version>
-    <archunit.version>1.4.1</archunit.version>
+    <hadoop.version>3.4.3</hadoop.version>
+    <archunit.version>1.4.2</archunit.version>
     <errorprone.version>2.53.0</errorprone.version>
     <awaitility.version>4.3.0</awaitility.version>
     <sqlite.version>3.50.3.0</sqlite.version>
@@ -366,7 +366,7 @@
     </plugins>
     <pluginManagement>
       <plugins>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.2</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.6.3</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-clean-plugin</artifactId><version>3.5.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
         <plugin>
@@ -375,12 +375,12 @@
             <archive><manifestEntries><Automatic-Module-Name>${module.name}</Automatic-Module-Name></manifestEntries></archive>
           </configuration>
         </plugin>
-        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.1</version></plugin>
+        <plugin><groupId>org.cyclonedx</groupId><artifactId>cyclonedx-maven-plugin</artifactId><version>2.9.3</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-dependency-plugin</artifactId><version>3.9.0</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-source-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.2</version></plugin>
+        <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-javadoc-plugin</artifactId><version>3.11.3</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
         <plugin><groupId>org.apache.maven.plugins</groupId><artifactId>maven-shade-plugin</artifactId><version>3.6.2</version></plugin>
         <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.5.1</version></plugin>

@@ -45,7 +45,7 @@
     <plugins>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>3.14.1</version></plugin>
       <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.4</version><configuration><argLine>-XX:TieredStopAtLevel=1</argLine></configuration></plugin>
+      <plugin><artifactId>maven-surefire-plugin</artifactId><version>3.5.6</version><configuration><argLine>-XX:TieredStopAtLevel=1</argLine></configuration></plugin>
       <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
       <plugin>
         <groupId>org.springframework.boot</groupId>
