@@ -1,7 +1,16 @@
 {{/* The pods' resources. Helm would merge a default in values.yaml with the user's map, so it stands here. */}}
 {{- define "quorate.resources" -}}
 {{- if hasKey .Values "resources" -}}
-{{ toYaml (.Values.resources | default dict) }}
+{{- /* Values may set a key to null to remove its default, which must not become a quantity of 0. */ -}}
+{{- $resources := deepCopy (.Values.resources | default dict) -}}
+{{- range $kind := list "limits" "requests" -}}
+{{- range $name, $quantity := get $resources $kind | default dict -}}
+{{- if kindIs "invalid" $quantity -}}
+{{- $_ := unset (get $resources $kind) $name -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{ toYaml $resources }}
 {{- else -}}
 limits: {memory: 4Gi}
 requests: {cpu: "1", memory: 4Gi}

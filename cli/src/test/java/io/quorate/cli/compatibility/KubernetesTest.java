@@ -165,6 +165,14 @@ class KubernetesTest {
                 .isEqualTo(objects(map).get(0));
     }
 
+    @Test
+    void aNullLimitIsLeftOut() throws Exception {
+        assertThat(render("resources: {limits: {memory: null, cpu: 2}}")
+                        .get("StatefulSet")
+                        .findValue("limits"))
+                .hasToString("{\"cpu\":2}");
+    }
+
     private Map<String, JsonNode> render(String values) throws Exception {
         Path file = Files.writeString(directory.resolve("values.yaml"), values);
         Map<String, JsonNode> byKind = new HashMap<>();
