@@ -98,6 +98,12 @@ public final class NodeDaemon implements AutoCloseable {
         QuorateServer server = serverBuilder(config, node).start();
         try {
             NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
+            if (config.servesAnybody()) {
+                log.warn(
+                        "[{}] whoever reaches {} may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set",
+                        config.node(),
+                        config.listen());
+            }
             return new NodeDaemon(config, server, jars);
         } catch (RuntimeException | Error e) {
             Cleanup.after(e, server::close);
