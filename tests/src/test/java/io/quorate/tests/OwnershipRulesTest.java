@@ -35,6 +35,7 @@ class OwnershipRulesTest {
             "DaemonThreads",
             "OwnStateStore",
             "SharedServerPool",
+            "FairPool",
             "ClientThreads",
             "FrameThreads",
             "NodeHttpServer",

@@ -4,6 +4,7 @@ import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.engine.Work;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,6 +107,7 @@ public final class DutyRunner {
         private final String name;
         private final long periodTicks;
         private final Runnable work;
+        private final Work watched = Work.of("a periodic duty", Work.Pace.STEADY);
 
         /** Owned by the timer. */
         private long idleTicks;
@@ -128,7 +130,7 @@ public final class DutyRunner {
             try {
                 thread.setName(name);
                 if (!owner.isStopped()) {
-                    work.run();
+                    owner.watch().run(watched, work);
                 }
             } catch (RuntimeException | Error e) {
                 if (owner.isStopped()) {

@@ -7,7 +7,9 @@ import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.FairPool;
 import io.quorate.wal.engine.MultiMasterGroup;
+import io.quorate.wal.engine.Work;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReplicaProblem;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +39,9 @@ final class ComparedReplica {
 
     /** Present for a shard without a leader. */
     final Optional<MultiMasterGroup> multiMaster;
+
+    /** Runs the scans of an own state, which call the application. */
+    final Executor ownScans;
 
     private final ReplicaComparisons.Host host;
 
@@ -65,6 +71,7 @@ final class ComparedReplica {
         this.pins = pins;
         this.multiMaster = multiMaster;
         this.host = host;
+        this.ownScans = FairPool.lane(host.background(), Work.of("a digest", name(), Work.Pace.STEADY), 1);
         this.disputeFile = ReplicaComparisons.disputeFile(host.directory(), group);
         this.bookmark = new Bookmark(ReplicaComparisons.bookmarkFile(host.directory(), group));
         this.disputed = Files.exists(disputeFile);

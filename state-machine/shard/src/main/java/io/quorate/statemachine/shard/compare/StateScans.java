@@ -58,6 +58,11 @@ final class StateScans {
                 .orElse(""));
     }
 
+    private void start(StateScan scan, boolean throttled) {
+        Executor shared = throttled ? slow : fast;
+        (scan.replica.pins.keepsOwnState() ? scan.replica.ownScans : shared).execute(() -> scan.run(throttled));
+    }
+
     private ScanState step(CompareCalls.Kind kind, UUID group, UUID id, Decoder in) {
         if (kind == CompareCalls.Kind.PIN || kind == CompareCalls.Kind.PIN_OWN) {
             Optional.ofNullable(scans.remove(id)).ifPresent(StateScan::close);
@@ -86,10 +91,10 @@ final class StateScans {
         }
         if (kind == CompareCalls.Kind.SCAN) {
             boolean throttled = in.flag();
-            (throttled ? slow : fast).execute(() -> scan.run(throttled));
+            start(scan, throttled);
         } else if (kind == CompareCalls.Kind.SCAN_RANGE) {
             scan.limitTo(new KeyRange(in.bytes(), in.number()));
-            slow.execute(() -> scan.run(true));
+            start(scan, true);
         } else if (kind == CompareCalls.Kind.FINISH) {
             scans.remove(id).close();
             judge(
