@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
+import io.quorate.statemachine.raft.compat.AbsentReplicas;
 import io.quorate.statemachine.raft.compat.LazyWriteBuffers;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
@@ -82,6 +83,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final LocalCalls calls = new LocalCalls();
     private final RaftSync sync = new RaftSync(this::syncFailed);
     private final RatisConnections connections = new RatisConnections(this::server);
+    private final AbsentReplicas absent = new AbsentReplicas(this::server);
     private final RatisGroups groups;
     private final OtherNodes nodes;
     private final RatisNode node;
@@ -108,7 +110,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.divisionThreads = new DivisionThreads(
                 config.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
         sync.limitSnapshots(host.room());
-        this.groups = new RatisGroups(this::server, calls, host.threads());
+        this.groups = new RatisGroups(this::server, calls, host.threads(), absent);
         this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
         RatisSettings settings = config.raft();
         this.ticker = new Ticker(
@@ -170,7 +172,10 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     @Override
     public void listen(List<ServerServiceDefinition> own) throws IOException {
         Parameters parameters = GrpcWiring.parameters(
-                config.tls(), services.get(), own, List.of(new RatisRoles(this::server), new TermProbes(this::server)));
+                config.tls(),
+                services.get(),
+                own,
+                List.of(absent, new RatisRoles(this::server), new TermProbes(this::server)));
         sync.install(parameters);
         new RaftRecipientCheck(config.self()).install(parameters);
         nodes.share(parameters);
@@ -422,7 +427,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         }
         Set<Peer> others = host.otherPeers();
         List<Runnable> closings =
-                all().map(group -> (Runnable) group::closeDivision).toList();
+                all().map(group -> (Runnable) () -> group.closeDivision(absent)).toList();
         try {
             ClosingGroups.await(
                     ClosingGroups.begin(host.threads(), closings)::isDone,

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.AbsentReplicas;
 import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.compat.UpdaterSignal;
 import io.quorate.statemachine.raft.election.Campaign;
@@ -490,10 +491,10 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         if (!(failure instanceof MustReopenException)) {
             context.health().logFailed(failure);
         }
-        node.executors().background().execute(this::closeDivision);
+        node.executors().background().execute(() -> view.open().ifPresent(RaftServer.Division::close));
     }
 
-    void closeDivision() {
-        view.open().ifPresent(RaftServer.Division::close);
+    void closeDivision(AbsentReplicas absent) {
+        view.open().ifPresent(division -> absent.close(id, division::close));
     }
 }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft;
 
+import io.quorate.statemachine.raft.compat.AbsentReplicas;
 import io.quorate.statemachine.raft.group.LocalCalls;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
@@ -23,8 +24,10 @@ final class RatisGroups {
     private final Supplier<RaftServer> server;
     private final LocalCalls calls;
     private final ThreadOwner threads;
+    private final AbsentReplicas absent;
 
-    RatisGroups(Supplier<RaftServer> server, LocalCalls calls, ThreadOwner threads) {
+    RatisGroups(Supplier<RaftServer> server, LocalCalls calls, ThreadOwner threads, AbsentReplicas absent) {
+        this.absent = absent;
         this.threads = threads;
         this.server = server;
         this.calls = calls;
@@ -66,7 +69,7 @@ final class RatisGroups {
         if (isOpen(group)) {
             RaftServer.Division division = server.get().getDivision(RaftGroupId.valueOf(group));
             // not by the request below: it forgets the group, whose directory is in use until it is closed
-            ClosingGroups.begin(threads, List.of(division::close));
+            ClosingGroups.begin(threads, List.of(() -> absent.close(RaftGroupId.valueOf(group), division::close)));
             ClosingGroups.await(
                     () -> division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED,
                     ClosingGroups.PATIENCE,

@@ -29,6 +29,7 @@ public final class RatisCompatibility {
                                 UpdaterSignal.REQUIRED,
                                 RatisRoles.REQUIRED,
                                 RatisDialer.REQUIRED,
+                                QuietSender.REQUIRED,
                                 TransitionVotes.REQUIRED,
                                 ElectionTimeout.REQUIRED,
                                 PauseAwareTimeouts.REQUIRED,

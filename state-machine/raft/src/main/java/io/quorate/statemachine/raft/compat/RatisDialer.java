@@ -72,13 +72,14 @@ public final class RatisDialer {
         ((ManagedChannel) HEARTBEAT_CHANNEL.get(client)).shutdownNow();
         ManagedChannel main = channels.apply(address);
         CHANNEL.set(client, main);
-        STUB.set(client, RaftServerProtocolServiceGrpc.newStub(main));
+        STUB.set(client, RaftServerProtocolServiceGrpc.newStub(main).withInterceptors(QuietSender.on(main)));
         BLOCKING_STUB.set(
                 client,
                 RaftServerProtocolServiceGrpc.newBlockingStub(main).withInterceptors(new NoCampaignWhileMoving(book)));
         ManagedChannel heartbeats = channels.apply(address);
         HEARTBEAT_CHANNEL.set(client, heartbeats);
-        HEARTBEAT_STUB.set(client, RaftServerProtocolServiceGrpc.newStub(heartbeats));
+        HEARTBEAT_STUB.set(
+                client, RaftServerProtocolServiceGrpc.newStub(heartbeats).withInterceptors(QuietSender.on(heartbeats)));
         return main;
     }
 

@@ -21,6 +21,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
+import org.apache.ratis.protocol.exceptions.GroupMismatchException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -352,9 +353,10 @@ final class EntryStream {
             }
             metrics.onRequestRetry();
             follower.getErrorState().updateErrorCount(true);
+            IOException cause = GrpcUtil.unwrapIOException(status.asRuntimeException(trailers));
             if (PeerEvents.isConnectionLoss(status.getCode())
-                    || GrpcUtil.unwrapIOException(status.asRuntimeException(trailers))
-                            instanceof ServerNotReadyException) {
+                    || cause instanceof ServerNotReadyException
+                    || cause instanceof GroupMismatchException) {
                 log.debug("{}: the stream of entries ended: {}", follower.getName(), status);
             } else if (!failing.getAndSet(true)) {
                 LogAppender.LOG.warn(

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.replication;
 
+import io.quorate.statemachine.raft.compat.QuietSender;
 import io.quorate.statemachine.raft.compat.StickySignal;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
@@ -8,7 +9,6 @@ import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +24,7 @@ import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.LifeCycle;
@@ -78,6 +79,7 @@ public final class PromptAppenders implements RpcType {
 
         private final Senders senders;
         private final EntryStream stream;
+        private final QuietSender quietSender;
         private final CommitNotices notices;
         private final RemovalDelay removal;
         private final ForgottenEntries forgotten;
@@ -113,13 +115,14 @@ public final class PromptAppenders implements RpcType {
             RaftContext shard = ((RaftContext.Source) division.getStateMachine()).context();
             this.senders = shard.senders();
             this.stream = new EntryStream(this, senders, shard.node().entryTransport());
+            this.quietSender = new QuietSender(this, wanted -> nextAfterRefusal(RaftLog.INVALID_LOG_INDEX, wanted));
             this.notices = new CommitNotices(senders.delayNanos());
             this.removal = new RemovalDelay(
                     division, follower.getId(), senders, shard.node().times().late());
             this.requestBytes = RaftServerConfigKeys.Log.Appender.bufferByteLimit(
                             division.getRaftServer().getProperties())
                     .getSize();
-            this.signal = new StickySignal(this, Duration.ZERO);
+            this.signal = QuietSender.signal(this);
             this.heartbeats = heartbeats;
             this.led = new Led(
                     division.getGroup().getGroupId().getUuid(),
@@ -157,7 +160,7 @@ public final class PromptAppenders implements RpcType {
         @Override
         public void run() throws IOException {
             try {
-                super.run();
+                quietSender.run(super::run);
             } finally {
                 finishTransfer();
                 stream.endCall();
@@ -192,11 +195,17 @@ public final class PromptAppenders implements RpcType {
         /** Ratis calls it at each reply and each commit, too, most often for nothing: a switch of threads each time. */
         @Override
         public void notifyLogAppender() {
-            matchWhatANewcomerHasCommitted();
-            matchAFullyCommittedLog();
-            progress(); // notes when a reply came
-            if (shouldSendAppendEntries() && !holdsEntries() && !sendsOnlyHeartbeats() && !sendDirectly()) {
-                super.notifyLogAppender();
+            try {
+                matchWhatANewcomerHasCommitted();
+                matchAFullyCommittedLog();
+                progress(); // notes when a reply came
+                if (shouldSendAppendEntries() && !holdsEntries() && !sendsOnlyHeartbeats() && !sendDirectly()) {
+                    super.notifyLogAppender();
+                }
+            } catch (RuntimeException e) {
+                if (getRaftLog().isOpened()) { // Otherwise the group was closed while a reply was handled.
+                    throw e;
+                }
             }
         }
 
