@@ -80,7 +80,11 @@ final class ScheduleWorker {
     /** Other findings say why the cluster fails a run. */
     private UnaryOperator<ScheduleState> failed(ScheduledRun.Cluster cluster, Exception failure) {
         String why = describe(failure);
-        log.warn("[{}] the scheduled backup did not finish: {}", node, why);
+        if (Thread.currentThread().isInterrupted()) {
+            log.info("[{}] the scheduled backup was cancelled, and stays due", node);
+        } else {
+            log.warn("[{}] the scheduled backup did not finish: {}", node, why);
+        }
         long nowMillis = cluster.nowMillis();
         boolean isOfPlace = failure instanceof BackupException || store.hasCaused(failure);
         return state -> state.withSchedule(stored -> stored.failed(nowMillis, why))

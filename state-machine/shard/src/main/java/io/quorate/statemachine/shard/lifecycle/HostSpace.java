@@ -13,6 +13,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReplicaProblem;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -188,10 +189,14 @@ public final class HostSpace {
             HostedShard replica, CheckpointSchedule schedule, CompletableFuture<Lsn> checkpoint) {
         return checkpoint.whenComplete((lsn, failure) -> {
             ShardId shard = replica.descriptor().shard();
-            if (failure != null && served.replica(shard).equals(Optional.of(replica))) {
+            if (failure != null && served.replica(shard).equals(Optional.of(replica)) && !isClosed(replica)) {
                 log.warn("[{}/{}] checkpoint failed; tried again later", self, shard, failure);
             }
             schedule.finished(failure == null);
         });
+    }
+
+    private static boolean isClosed(HostedShard replica) {
+        return replica.status().problemKind().equals(Optional.of(ReplicaProblem.Kind.CLOSED));
     }
 }
