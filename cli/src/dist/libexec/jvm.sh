@@ -83,6 +83,9 @@ choose_inlining_options() {
     fi
 }
 
+# The JVM's own log is written by a separate thread, so that a full pipe does not stop the JVM.
+unblocked=-Xlog:async
+
 # Shows on descriptor 3 the steps that process $1 writes to the file $2. Without a new step, the process prints its threads and is killed.
 watch_steps() {
     seconds=0 idle=0 last=
@@ -176,7 +179,7 @@ launch() {
     set -- ${QUORATE_JAVA_OPTS:-} -jar "$installation/quorate.jar" "$@"
     # Short commands start fastest with the quick compiler only; long-running ones need both compilers.
     case $command in
-        node) choose_inlining_options && set -- $inlining "$@" ;;
+        node) choose_inlining_options && set -- $unblocked $inlining "$@" ;;
         bench | backup) ;;
         *) choose_quick_options && set -- $quick "$@" ;;
     esac

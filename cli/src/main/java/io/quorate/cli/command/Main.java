@@ -7,6 +7,7 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.StandardOutput;
+import io.quorate.cli.logging.NodeOutputs;
 import io.quorate.cli.text.ProcessArguments;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -29,7 +30,16 @@ public final class Main {
     public static void main(String[] args) {
         Locale.setDefault(Locale.ROOT); // Numbers are printed with ASCII digits in any locale.
         System.setErr(new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8));
+        if (runsNode(List.of(args))) {
+            NodeOutputs.install();
+        }
         System.exit(run(args));
+    }
+
+    private static boolean runsNode(List<String> args) {
+        Optional<String> command =
+                args.stream().filter(word -> !word.startsWith("-")).findFirst();
+        return command.equals(Optional.of("node")) && !args.contains("--check");
     }
 
     private static int run(String[] decoded) {

@@ -64,13 +64,12 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         root.detachAndStopAllAppenders();
         root.addAppender(general);
 
-        // Ratis warns of the same follower many times a second, with stack traces of its thread pools.
+        // Ratis repeats a warning about a failing follower many times a second, with stack traces of its thread pools.
         Logger ratis = context.getLogger(RATIS);
         DampingAppender damped =
                 new DampingAppender(new FloodDamper(RATIS_EVENTS_A_MINUTE, 60_000, KINDS), forRatis, ratis);
         damped.setContext(context);
         damped.setName("ratis");
-        damped.addFilter(new PeerNoiseFilter(context.getLogger("io.quorate")::isDebugEnabled));
         damped.start();
         ratis.setAdditive(false);
         ratis.detachAndStopAllAppenders();
@@ -84,10 +83,13 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         }
     }
 
-    /** Applies a node's settings, and keeps its recent events. Changes nothing where a file has set logging up. */
+    /** Applies a node's settings, and keeps its recent events. Where a file has set logging up, it only queues that file's appenders. */
     public static void forNode(NodeId node, LogSettings settings) {
-        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)
-                || context.getProperty(OURS) == null) {
+        if (!(LoggerFactory.getILoggerFactory() instanceof LoggerContext context)) {
+            return;
+        }
+        if (context.getProperty(OURS) == null) {
+            NodeOutputs.queueAppendersOfFile(context);
             return;
         }
         boolean json = settings.format() == LogSettings.Format.JSON;
@@ -96,7 +98,10 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
                 console(context, json ? new JsonLayout(node, log::shards) : text(context, "%ex"));
         ConsoleAppender<ILoggingEvent> forRatis =
                 console(context, json ? new JsonLayout(node, log::shards) : text(context, "%ex{2}"));
-        attach(context, log.before(general), log.before(forRatis));
+        attach(
+                context,
+                log.before(NodeOutputs.queued(general, context, false)),
+                log.before(NodeOutputs.queued(forRatis, context, false)));
         log.setLevel(settings.level());
         context.putObject(NODE_LOG, log);
         StrayOutput.capture();

@@ -2,6 +2,7 @@ package io.quorate.cli.node;
 
 import io.quorate.cli.ledger.LedgerApplication;
 import io.quorate.cli.logging.LogSetup;
+import io.quorate.cli.logging.NodeOutputs;
 import io.quorate.cli.plugin.ApplicationJars;
 import io.quorate.failover.Failover;
 import io.quorate.failover.backup.BackupSettings;
@@ -98,6 +99,7 @@ public final class NodeDaemon implements AutoCloseable {
         QuorateServer server = serverBuilder(config, node).start();
         try {
             NodeModules.attach(server.node(), new DaemonSupport(SettingsInForce.lines(config), LogSetup.nodeLog()));
+            NodeOutputs.attach(server, config.dataDirectory());
             if (config.servesAnybody()) {
                 log.warn(
                         "[{}] whoever reaches {} may administer the cluster and speak as one of its nodes: 'tls.allowAnybody' is set",

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
-import ch.qos.logback.core.spi.FilterReply;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.quorate.server.support.LogLevel;
@@ -20,9 +19,7 @@ import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.CompletionException;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.junit.jupiter.api.Test;
 
 class NodeLogTest {
@@ -91,23 +88,6 @@ class NodeLogTest {
         assertThat(LogSetup.text(context, "%ex").doLayout(event).split("\\R"))
                 .filteredOn(line -> !line.startsWith("  "))
                 .hasSize(1);
-    }
-
-    @Test
-    void onlyRatisWarningsAboutALostPeerAreDroppedAndDebugShowsThem() {
-        PeerNoiseFilter filter = new PeerNoiseFilter(() -> false);
-        Throwable lost = new CompletionException(Status.UNAVAILABLE.asRuntimeException());
-        for (LoggingEvent noise : List.of(event(SENDER, Level.WARN, null, "a"), event(SENDER, Level.WARN, lost, "a"))) {
-            assertThat(filter.decide(noise)).isEqualTo(FilterReply.DENY);
-            assertThat(new PeerNoiseFilter(() -> true).decide(noise)).isEqualTo(FilterReply.NEUTRAL);
-        }
-        assertThat(List.of(
-                        event(SENDER, Level.WARN, new IOException("UNAVAILABLE"), "a"),
-                        event(SENDER, Level.WARN, Status.INTERNAL.asRuntimeException(), "a"),
-                        event(SENDER, Level.ERROR, null, "a"),
-                        event("org.apache.ratis.server.raftlog.RaftLog", Level.WARN, lost, "a")))
-                .map(filter::decide)
-                .containsOnly(FilterReply.NEUTRAL);
     }
 
     @Test

@@ -98,6 +98,8 @@ final class MetricHelp {
             Map.entry(
                     "quorate_tls_expiry_seconds",
                     "Until the certificate in use, or its CA, expires; negative afterwards."),
+            Map.entry("quorate_log_dropped_lines_total", "Lines that the daemon's log did not take."),
+            Map.entry("quorate_audit_dropped_records_total", "Audit records that the daemon's log did not take."),
             Map.entry("quorate_sessions", "Writer sessions that are open."),
             Map.entry(
                     "quorate_idempotency_bytes",

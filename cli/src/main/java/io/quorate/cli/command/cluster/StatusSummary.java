@@ -68,7 +68,7 @@ record StatusSummary(Census census, ClusterStatus status) {
                         Code.MERGE_FAILING),
                 ""));
         problems.add(some(messages(Code.THREAD_BLOCKED), ""));
-        problems.add(some(messages(Code.ACCESS_FILE_REJECTED), ""));
+        problems.add(some(messages(Code.ACCESS_FILE_REJECTED, Code.LOG_STALLED, Code.AUDIT_RECORDS_LOST), ""));
         problems.add(some(
                 messages(
                         Code.STANDBY_STOPPED,

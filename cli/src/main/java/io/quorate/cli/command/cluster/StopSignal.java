@@ -1,5 +1,6 @@
 package io.quorate.cli.command.cluster;
 
+import io.quorate.cli.logging.NodeOutputs;
 import java.util.concurrent.CountDownLatch;
 
 /** Makes SIGTERM and Ctrl-C wait until the node has stopped in order. */
@@ -14,6 +15,7 @@ record StopSignal(CountDownLatch requested, CountDownLatch done) {
         requested.countDown();
         try {
             done.await();
+            NodeOutputs.flush();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -51,6 +51,8 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         NODE_NOT_SERVING(Severity.WARNING, "Restart the node on its own data directory, or replace it."),
         NODE_MOVED(Severity.WARNING, "If it lasts, list the new address in 'seeds', and upgrade older nodes."),
         ACCESS_FILE_REJECTED(Severity.WARNING, "Correct the file; the node's log names each mistake."),
+        LOG_STALLED(Severity.WARNING, "Repair what reads the node's log, or the disk of its log file."),
+        AUDIT_RECORDS_LOST(Severity.WARNING, "Repair the node's log, note the gap, and restart the node."),
         TWO_SIDES(Severity.WARNING, "Let the nodes reach each other, or stop the outdated one."),
         STALE_STATE(Severity.WARNING, "If it lasts, follow the message, and keep the node's data directory."),
         REPLICA_DAMAGED(Severity.WARNING, "Run 'quorate repair', and check the node's disk."),

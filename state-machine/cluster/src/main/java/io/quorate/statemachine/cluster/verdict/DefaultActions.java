@@ -65,7 +65,8 @@ final class DefaultActions {
                         run("standby", "arbiter", "remove", shard));
             case OBSERVER_UNLISTED -> List.of(WAIT, INSPECT, run("peers", "remove", shard, node));
             case REPLICA_BEHIND, SHARD_AT_RISK -> List.of(WAIT);
-            case ACCESS_FILE_REJECTED, REPLICA_UNOPENED, COMPARISON_SUSPENDED -> List.of(INSPECT);
+            case ACCESS_FILE_REJECTED, LOG_STALLED, AUDIT_RECORDS_LOST, REPLICA_UNOPENED, COMPARISON_SUSPENDED ->
+                List.of(INSPECT);
             default -> List.of(WAIT, INSPECT);
         };
     }
