@@ -15,6 +15,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.RejectReason;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -107,7 +108,7 @@ public final class ShardDriver implements AutoCloseable {
     }
 
     /**
-     * Appends a command as a client does. What {@link Application#validate} throws is passed on, unless it is a rejection.
+     * Appends a command as a client does. Whatever {@link Application#validate} throws rejects the command, as on a node.
      *
      * @return {@link Committed}, also for a refusal by {@code apply}; or {@link Rejected} if the command is invalid or names a key of
      *     another shard
@@ -123,7 +124,7 @@ public final class ShardDriver implements AutoCloseable {
 
     private AppendOutcome append(LogRecord record) {
         checkServing();
-        Optional<Rejected> objection = DrivenLeader.objection(leader.replica(), record.payload());
+        Optional<Rejected> objection = objection(record.payload());
         if (objection.isPresent()
                 && StoredRepeats.among(List.of(record), leader.replica().store())
                         .isEmpty()) {
@@ -137,6 +138,15 @@ public final class ShardDriver implements AutoCloseable {
                         done.missing(),
                         leader.replica().machine().numbering().revisionOf(done.lsn()))
                 : outcome;
+    }
+
+    private Optional<Rejected> objection(Bytes command) {
+        try {
+            return DrivenLeader.objection(leader.replica(), command);
+        } catch (Exception | Error bug) {
+            return Optional.of(
+                    new Rejected(RejectReason.INVALID, "the application's check of the command failed: " + bug));
+        }
     }
 
     /**
@@ -165,7 +175,7 @@ public final class ShardDriver implements AutoCloseable {
      */
     public Bytes query(Bytes query) {
         checkServing();
-        return leader.replica().query(query);
+        return Objects.requireNonNull(leader.replica().query(query), "the application answered null");
     }
 
     /** Does the same for a query and an answer in UTF-8. */

@@ -152,6 +152,22 @@ class ShardDriverTest {
     }
 
     @Test
+    void aCheckThatFailsRejectsTheCommandAsOnANode() {
+        try (ShardDriver bells = ShardDriver.of(() -> new Bells() {
+            @Override
+            public void validate(Bytes command, int applyVersion) {
+                throw new IllegalStateException("no parser");
+            }
+        })) {
+            assertThat(bells.append(Bytes.utf8("a 1")))
+                    .isEqualTo(
+                            new Rejected(
+                                    RejectReason.INVALID,
+                                    "the application's check of the command failed: java.lang.IllegalStateException: no parser"));
+        }
+    }
+
+    @Test
     void aCrashReplaysTheLogAfterTheCheckpointAndARestartReplaysNothing(@TempDir Path directory) {
         try (RocksDbStateStoreFactory stores = new RocksDbStateStoreFactory(RocksDbMemory.local());
                 ShardDriver bells = ShardDriver.on(stores, directory, Bells::new)) {
