@@ -23,9 +23,11 @@ public final class ClassPatch {
     private static final int INTERFACE_METHOD = 11;
     private static final int NAME_AND_TYPE = 12;
 
+    private static final byte ICONST_0 = 0x03;
     private static final byte ALOAD_0 = 0x2a;
     private static final byte DUP = 0x59;
     private static final byte IRETURN = (byte) 0xac;
+    private static final byte GETFIELD = (byte) 0xb4;
     private static final byte INVOKESPECIAL = (byte) 0xb7;
     private static final byte INVOKESTATIC = (byte) 0xb8;
     private static final byte NEW = (byte) 0xbb;
@@ -128,6 +130,13 @@ public final class ClassPatch {
                         .put(INVOKESTATIC)
                         .putShort((short) hash)
                         .put(IRETURN));
+    }
+
+    /** Makes each read of an {@code int} field of {@code this} give 0. */
+    void replaceReadsByZero(Member field) {
+        replaceCode(
+                ByteBuffer.allocate(4).put(ALOAD_0).put(GETFIELD).putShort((short) field.index()),
+                ByteBuffer.allocate(4).put(ICONST_0)); // The remaining zeros are nop.
     }
 
     private void replaceCode(ByteBuffer old, ByteBuffer replacement) {

@@ -130,6 +130,8 @@ public final class MachineAgent implements ClassFileTransformer {
                 patch.replaceConstruction(member, MACHINE, CONSTRUCTED.get(member.owner()));
             } else if (name.equals("java/lang/Enum") && is(member, "hashCode", "()I")) {
                 patch.replaceInheritedHash(member, MACHINE, "identityHashCode");
+            } else if (name.equals("java/lang/Enum") && is(member, "hash", "I")) {
+                patch.replaceReadsByZero(member); // From Java 21 on, this cache would hide every use but the first.
             }
         }
         return patch.patched().orElse(null);
