@@ -24,13 +24,15 @@ final class AnotherJvm implements AutoCloseable {
     static final String REQUEST = "request";
     static final String REPLY = "reply";
 
+    /** Exists once the JVM has found the application's class. A failure before that is not the application's. */
+    static final String STARTED = "started";
+
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final long POLL_NANOS = 100_000;
     private static final long LONGEST_POLL_NANOS = 10_000_000;
 
     /** The conditions set the defaults again. These options are for what reads the properties. */
     private static final List<String> OPTIONS = List.of(
-            "-XX:+UseSerialGC",
             "-XX:ActiveProcessorCount=" + (Runtime.getRuntime().availableProcessors() + 1),
             "-Duser.language=tr",
             "-Duser.country=TR",
@@ -38,6 +40,10 @@ final class AnotherJvm implements AutoCloseable {
             "-Duser.name=another-user",
             "-Dfile.encoding=ISO-8859-1",
             "-Dline.separator=\r\n");
+
+    /** These may choose a garbage collector, and a JVM refuses to start with two. */
+    private static final List<String> OPTION_VARIABLES =
+            List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS");
 
     /**
      * What came of a request.
@@ -86,6 +92,9 @@ final class AnotherJvm implements AutoCloseable {
     AnotherJvm(boolean otherHashes) {
         Path agent = directory.resolve("agent.jar");
         List<String> options = new ArrayList<>(OPTIONS);
+        if (OPTION_VARIABLES.stream().allMatch(name -> System.getenv(name) == null)) {
+            options.add("-XX:+UseSerialGC");
+        }
         options.add("-javaagent:" + agent + (otherHashes ? "=descending" : ""));
         if (otherHashes) {
             options.addAll(List.of("-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2"));
@@ -100,7 +109,7 @@ final class AnotherJvm implements AutoCloseable {
                     directory.resolve("log"));
         } catch (IOException e) {
             scratch.close();
-            throw new UncheckedIOException("cannot start another JVM", e);
+            throw new UncheckedIOException("cannot start another JVM; .otherJvms(0) does without", e);
         }
     }
 
@@ -145,12 +154,14 @@ final class AnotherJvm implements AutoCloseable {
         }
     }
 
-    private BrokenRule failure() throws IOException {
-        int exit = ForkedJvm.await(process);
-        return new BrokenRule(
-                Finding.DIFFERS_BETWEEN_JVMS,
-                "another JVM failed with exit code " + exit + ":" + System.lineSeparator()
-                        + new String(Files.readAllBytes(directory.resolve("log")), StandardCharsets.ISO_8859_1));
+    private RuntimeException failure() throws IOException {
+        String ending = "exit code " + ForkedJvm.await(process) + ":" + System.lineSeparator()
+                + new String(Files.readAllBytes(directory.resolve("log")), StandardCharsets.ISO_8859_1);
+        return Files.exists(directory.resolve(STARTED))
+                ? new BrokenRule(Finding.DIFFERS_BETWEEN_JVMS, "another JVM failed with " + ending)
+                : new IllegalStateException("the check could not start the application in another JVM. That needs its"
+                        + " class on the class path, and the module java.instrument; .otherJvms(0) does without. The"
+                        + " JVM ended with " + ending);
     }
 
     /** Lets the JVM end by itself, so that libraries delete their temporary files. */

@@ -1,15 +1,25 @@
 package io.quorate.tests.kit;
 
+import java.io.File;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.net.URISyntaxException;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Starts a class of this class path in a JVM of its own, and waits for its end for a bounded time. */
 final class ForkedJvm {
     private static final long TIMEOUT_SECONDS = 120;
+
+    /** An application that needs these cannot run without them. */
+    private static final List<String> INHERITED_OPTIONS = List.of("--enable-preview", "--add-opens=", "--add-exports=");
 
     private ForkedJvm() {}
 
@@ -46,15 +56,47 @@ final class ForkedJvm {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.add("-XX:TieredStopAtLevel=1");
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> INHERITED_OPTIONS.stream().anyMatch(option::startsWith))
+                .forEach(command::add);
         command.addAll(options);
         command.add("-cp");
-        command.add(System.getProperty("java.class.path"));
+        command.add(classPath());
         command.add(main.getName());
         command.addAll(arguments);
         ProcessBuilder builder =
                 new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
         builder.environment().putAll(environment);
         return builder.start();
+    }
+
+    /** JUnit's console launcher, and Surefire without a fork, keep the classes of the tests in a loader of their own. */
+    static String classPath() {
+        List<String> entries = new ArrayList<>();
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
+        while (loader != null) {
+            if (loader instanceof URLClassLoader known) {
+                entries.addAll(
+                        0,
+                        Stream.of(known.getURLs())
+                                .flatMap(url -> file(url).stream())
+                                .toList());
+            }
+            loader = loader.getParent();
+        }
+        entries.add(0, System.getProperty("java.class.path"));
+        return String.join(File.pathSeparator, entries);
+    }
+
+    private static Optional<String> file(URL url) {
+        if (!url.getProtocol().equals("file")) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new File(url.toURI()).getPath());
+        } catch (URISyntaxException | IllegalArgumentException unescaped) {
+            return Optional.of(url.getPath());
+        }
     }
 
     /** Returns its exit code. The process is certainly gone afterwards. */

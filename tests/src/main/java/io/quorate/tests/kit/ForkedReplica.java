@@ -30,18 +30,21 @@ final class ForkedReplica {
         }
     };
 
-    /** The applications that have used the hash code of an enum constant. From Java 21 on, only the first use can be seen. */
+    /** The applications that have used the hash code of an enum constant. A static initializer does so only once. */
     private final Set<String> hashingEnums = new HashSet<>();
 
+    private final Path directory;
     private ClassLoader loader = ForkedReplica.class.getClassLoader();
 
-    private ForkedReplica() {}
+    private ForkedReplica(Path directory) {
+        this.directory = directory;
+    }
 
     /** The argument is the directory of the requests and replies. */
     public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
         Thread.currentThread().setName("another-applier");
         Path directory = Path.of(arguments[0]);
-        ForkedReplica replica = new ForkedReplica();
+        ForkedReplica replica = new ForkedReplica(directory);
         while (System.in.read() >= 0) {
             Bytes request = Bytes.wrap(Files.readAllBytes(directory.resolve(AnotherJvm.REQUEST)));
             Bytes reply = replica.serve(new Decoder("request", request)).encode();
@@ -51,14 +54,18 @@ final class ForkedReplica {
         System.exit(0); // The application may have started threads.
     }
 
-    private AnotherJvm.Reply serve(Decoder request) throws ReflectiveOperationException {
+    private AnotherJvm.Reply serve(Decoder request) throws IOException, ReflectiveOperationException {
         String application = request.text();
         boolean inFull = request.flag();
         Conditions conditions = Conditions.read(request);
         ClassLoader shared = ForkedReplica.class.getClassLoader();
+        Class<?> type = Class.forName(application, false, shared);
+        if (!Files.exists(directory.resolve(AnotherJvm.STARTED))) {
+            Files.createFile(directory.resolve(AnotherJvm.STARTED));
+        }
         loader = switch (conditions.loading()) {
             case SHARED -> shared;
-            case FRESH -> new FreshClasses(Class.forName(application, false, shared));
+            case FRESH -> new FreshClasses(type);
             case PREVIOUS -> loader;
         };
         Thread.currentThread().setContextClassLoader(loader);

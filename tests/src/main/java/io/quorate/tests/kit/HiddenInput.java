@@ -29,7 +29,7 @@ public enum HiddenInput {
     /** Something else that is fixed when a JVM starts. */
     MACHINE(
             "something that differs between JVMs, such as a system property, an environment variable, the host's name, the number of"
-                    + " processors, or a default that a library has copied",
+                    + " processors, a default that a library has copied, or a setting that only the check's supplier gives the application",
             "Put the value into a command");
 
     private final String description;

@@ -11,6 +11,12 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import java.io.File;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The kit passes what is right and catches each planted fault by its name. */
 @Tag("integration")
@@ -241,6 +248,37 @@ class ApplicationCheckTest {
                 .isThrownBy(() -> check(TestApplication.Counter::new).histories(1, 0));
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> check(TestApplication.Counter::new).otherJvms(-1));
+    }
+
+    @Test
+    void aJvmThatCannotLoadTheApplicationIsNoFinding() {
+        Application counter = new TestApplication.Counter();
+        Application generated = (Application) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {Application.class},
+                (self, method, arguments) -> method.invoke(counter, arguments));
+        try (OtherJvms jvms = new OtherJvms()) {
+            assertThatIllegalStateException()
+                    .isThrownBy(() -> ApplicationCheck.of(() -> generated, TestApplication::word)
+                            .histories(1, 1)
+                            .check(jvms))
+                    .withMessageContainingAll(
+                            "could not start the application", "otherJvms(0)", "ClassNotFoundException");
+        }
+    }
+
+    @Test
+    void anotherJvmGetsTheClassPathOfALauncher(@TempDir Path directory) throws IOException {
+        Path classes = directory.resolve("test classes");
+        ClassLoader before = Thread.currentThread().getContextClassLoader();
+        try (URLClassLoader launcher =
+                new URLClassLoader(new URL[] {classes.toUri().toURL()}, before)) {
+            Thread.currentThread().setContextClassLoader(launcher);
+
+            assertThat(ForkedJvm.classPath()).endsWith(File.pathSeparator + classes);
+        } finally {
+            Thread.currentThread().setContextClassLoader(before);
+        }
     }
 
     @Test
