@@ -115,8 +115,8 @@ public final class ApplicationCheck {
 
     /**
      * Sets in how many other JVMs the histories are applied too, from 0. With any, the application's class must have a constructor
-     * without arguments (of any visibility). With none, the check cannot change the clock or the defaults. It then misses a clock that is
-     * only compared, and guesses causes from the application's class files.
+     * without arguments (of any visibility). With none, the check cannot change the clock or the defaults. It then finds a clock that is
+     * only compared just by moving a history to the real time, and guesses other causes from the application's class files.
      */
     public ApplicationCheck otherJvms(int newOtherJvms) {
         if (newOtherJvms < 0) {

@@ -3,12 +3,12 @@ package io.quorate.tests.kit;
 import io.quorate.statemachine.app.Application;
 import io.quorate.tests.kit.MachineCheck.Agreed;
 import io.quorate.wal.log.Bytes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SplittableRandom;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -36,6 +36,7 @@ final class CheckRun {
     private final Application sample;
     private final List<Agreed> agreed = new ArrayList<>();
     private Optional<HistoryWriter.Written> longest = Optional.empty();
+    private HistoryWriter.Plan longestPlan;
     private long interruptions;
 
     /** The history that a finding belongs to, by its number and as it is being applied. */
@@ -78,6 +79,9 @@ final class CheckRun {
             return;
         }
         jvms.ifPresent(this::checkIn);
+        if (jvms.isEmpty() && Suspects.readsClock(sample.getClass())) {
+            new RealClockCheck(subject, longestPlan, settings.seed()).run();
+        }
         for (int more = 1; more < settings.otherJvms(); more++) {
             try (OtherJvms others = new OtherJvms()) {
                 checkIn(others);
@@ -93,15 +97,19 @@ final class CheckRun {
         HistoryWriter.Plan plan = plan(history, random.split());
         HistoryWriter.Written written = HistoryWriter.write(subject, plan, random.split());
         running = written.history();
-        if (jvms.isEmpty()) {
-            letTheClockMove();
+        if (jvms.isEmpty()) { // Only the real clock can then show a replica another time than it showed the leader.
+            RealClockCheck.letPass(Duration.ofMillis(2));
         }
         interruptions += new HistoryCheck(subject, written).run(random.split());
         if (upgrade.isPresent()) {
             interruptions += upgrade.get().run(plan, random.split(), other -> running = other);
         }
+        if (!plan.splits()) {
+            new SplitCheck(subject, written).run(random.split());
+        }
         agreed.add(new Agreed(history, written.history(), written.transcript().fingerprint()));
         longest = Optional.of(written);
+        longestPlan = plan;
     }
 
     /**
@@ -140,14 +148,6 @@ final class CheckRun {
         if (found.isPresent()) {
             number = OptionalInt.of(found.get().number());
             throw found.get().broken();
-        }
-    }
-
-    /** Without another JVM, only the real clock can show an application another time than it showed the leader. */
-    private static void letTheClockMove() {
-        long later = System.currentTimeMillis() + 2;
-        while (System.currentTimeMillis() < later) {
-            LockSupport.parkNanos(1_000_000);
         }
     }
 

@@ -50,6 +50,10 @@ public enum Finding {
     TRIM_FAILED,
     /** Validating a command, or naming its keys, failed otherwise than by IllegalArgumentException. */
     VALIDATE_FAILED,
-    /** A query, the check of a command or a save changed what later entries do. Only some replicas run those. */
-    READ_CHANGED_STATE
+    /** A query, a hint, the check of a command or a save changed what later entries do. Only some replicas run those. */
+    READ_CHANGED_STATE,
+    /** The keys that a command names are not those by which a trim keeps its rows, or by which a split assigns its timer. */
+    ROUTING_KEYS_WRONG,
+    /** A timer keeps setting itself for a time that has passed, so a leader would fill the log with it. */
+    TIMER_LOOP
 }

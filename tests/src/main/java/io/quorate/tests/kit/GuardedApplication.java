@@ -38,6 +38,7 @@ final class GuardedApplication implements Application {
     private final Queue<String> misuses = new ConcurrentLinkedQueue<>();
 
     private long entryMillis;
+    private boolean skipsHints;
     private Optional<Bytes> trimPosition = Optional.empty();
 
     GuardedApplication(Application application) {
@@ -76,7 +77,12 @@ final class GuardedApplication implements Application {
 
     @Override
     public List<Bytes> keysToRead(Bytes command) {
-        return application.keysToRead(command);
+        return skipsHints ? List.of() : application.keysToRead(command);
+    }
+
+    /** Stops the calls of {@link #keysToRead}, as a replica may. */
+    void skipHints() {
+        skipsHints = true;
     }
 
     @Override

@@ -111,9 +111,10 @@ final class HistoryCheck {
         }
     }
 
-    /** Runs a follower, which validates no command and answers no query before the end. */
+    /** Runs a follower, which validates no command, asks for no hint, and answers no query before the end. */
     private int follow() {
         try (Replay replay = new Replay(subject, history)) {
+            ((GuardedApplication) replay.replica().application()).skipHints();
             while (replay.hasNext()) {
                 int batch = replay.nextBatch();
                 Observation found =
@@ -123,7 +124,7 @@ final class HistoryCheck {
                         found,
                         Finding.READ_CHANGED_STATE,
                         Finding.QUERY_DIFFERS,
-                        "on a replica that had validated no command and answered no query before");
+                        "on a replica that had validated no command and answered no query before, and never calls keysToRead");
             }
         }
         return 0;

@@ -1,9 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
-import io.quorate.topology.route.Route;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -38,11 +36,11 @@ final class HistoryWriter {
     /** The session is the first entry, so this is its LSN. */
     private static final WriterId WRITER = new WriterId(1);
 
-    private static final ShardId OTHER_HALF = new ShardId("other");
     private static final int WINDOW = 40;
     private static final int LARGEST_BATCH = 8;
     private static final int LAST_TIMER_ROUNDS = 8;
     private static final int LAST_TIMERS_PER_ROUND = 64;
+    private static final int MOST_TIMER_ROUNDS = 10_000;
     private static final int LARGEST_TRIM_BATCH = 1024;
 
     /** From this many steps on, a trim that repeats itself counts as endless. */
@@ -116,7 +114,11 @@ final class HistoryWriter {
     }
 
     static Written write(Subject subject, Plan plan, RandomGenerator random) {
-        try (DrivenLeader leader = new DrivenLeader(subject.open(plan.firstVersion()), START_MILLIS)) {
+        return write(subject, plan, random, START_MILLIS);
+    }
+
+    static Written write(Subject subject, Plan plan, RandomGenerator random, long startMillis) {
+        try (DrivenLeader leader = new DrivenLeader(subject.open(plan.firstVersion()), startMillis)) {
             HistoryWriter writer = new HistoryWriter(plan, random, leader);
             writer.write();
             return new Written(
@@ -155,6 +157,7 @@ final class HistoryWriter {
         }
         commit(List.of(time()), plan.queries());
         fireLastTimers();
+        checkTimersAdvance();
     }
 
     private void append(List<Bytes> commands) {
@@ -224,24 +227,41 @@ final class HistoryWriter {
         }
     }
 
-    /** Makes the shard one half of itself, so that the history stays one log. */
-    private void split() {
-        commit(List.of(LogRecord.sessionless(EntryKind.DEMOTE, Bytes.EMPTY), leader.promotion(division())));
+    /** A timer may be overdue, or continue its work at once, but the due time must advance in the end. No replica applies these batches. */
+    private void checkTimersAdvance() {
+        List<LogRecord> first = leader.dueTimers(1);
+        for (int round = 0; !first.isEmpty(); round++) {
+            List<LogRecord> due = leader.dueTimers(LAST_TIMERS_PER_ROUND);
+            if (due.isEmpty() || dueMillis(due.get(0)) > dueMillis(first.get(0))) {
+                return;
+            }
+            if (round == MOST_TIMER_ROUNDS) {
+                throw new BrokenRule(
+                        Finding.TIMER_LOOP,
+                        Observation.name(due.get(0)) + " is still due at " + dueMillis(due.get(0)) + " after " + round
+                                + " rounds of timers at " + leader.nowMillis() + "; a timer that sets itself again"
+                                + " needs a later due time, so add the delay to LogEntry.timestampMillis");
+            }
+            BrokenRule.applying(leader.replica(), () -> leader.commit(due));
+        }
     }
 
-    private Route division() {
-        List<ShardId> arcs = new ArrayList<>();
-        for (int pair = 0; pair < LARGEST_BATCH; pair++) {
-            arcs.addAll(List.of(Subject.SHARD, OTHER_HALF));
-            Collections.swap(arcs, arcs.size() - 1, random.nextInt(arcs.size()));
-        }
-        return new HashRing(arcs);
+    /** A record that drops a timer of the other half has the timer as its payload. */
+    private static long dueMillis(LogRecord record) {
+        return record.timer().orElse(record.payload()).longAt(0);
+    }
+
+    /** Makes the shard one half of itself, so that the history stays one log. */
+    private void split() {
+        commit(List.of(
+                LogRecord.sessionless(EntryKind.DEMOTE, Bytes.EMPTY), leader.promotion(SplitCheck.division(random))));
     }
 
     /** Takes one step between two batches of commands. Now and then the trim begins again with other keys. */
     private void continueTrim() {
         if (leader.isTrimming()) {
-            commit(List.of(random.nextInt(10) == 0 ? leader.assignment(division()) : DrivenLeader.TRIM_STEP));
+            commit(List.of(
+                    random.nextInt(10) == 0 ? leader.assignment(SplitCheck.division(random)) : DrivenLeader.TRIM_STEP));
         } else if (leader.canTrim() && leader.replica().machine().ownedKeys().stage() == OwnedKeys.Stage.KEPT) {
             commit(List.of(DrivenLeader.TRIM_START));
         }

@@ -15,20 +15,11 @@ final class QueryRace {
 
     private QueryRace() {}
 
-    /** Asks where the history has the most rows, since timers may have emptied the state by its end. */
     static void run(Subject subject, HistoryWriter.Written written) {
-        List<Observation> steps = written.transcript().steps();
-        int fullest = steps.size() / 2;
-        for (int batch = fullest; batch < steps.size(); batch++) {
-            fullest =
-                    steps.get(batch).state().size() > steps.get(fullest).state().size() ? batch : fullest;
-        }
         try (Replay replay = new Replay(subject, written.history())) {
-            while (replay.nextBatch() <= fullest) {
-                replay.apply();
-            }
-            replay.replica().commit();
-            race(replay.replica(), written.history().queries());
+            race(
+                    replay.through(written.transcript().fullestStep()),
+                    written.history().queries());
         }
     }
 

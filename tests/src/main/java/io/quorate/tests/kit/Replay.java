@@ -48,6 +48,15 @@ final class Replay implements AutoCloseable {
                 replica, () -> replica.apply(history.steps().get(nextBatch()).batch()));
     }
 
+    /** Applies and commits all batches up to this one, and returns the replica. */
+    DrivenReplica through(int batch) {
+        while (nextBatch() <= batch) {
+            apply();
+        }
+        replica.commit();
+        return replica;
+    }
+
     Observation commit(List<AppendOutcome> outcomes, List<Bytes> queries) {
         replica.commit();
         return Observation.of(replica, outcomes, queries);

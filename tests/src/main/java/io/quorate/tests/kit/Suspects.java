@@ -22,11 +22,13 @@ final class Suspects {
             HiddenInput.CLOCK,
             Pattern.compile(
                     "java/lang/System\\.(currentTimeMillis|nanoTime).*|java/time/\\w+\\.(now|system|instant|millis).*"
-                            + "|java/util/Date\\.<init>\\(\\)V|java/util/Calendar\\.getInstance.*"),
+                            + "|java/util/Date\\.<init>\\(\\)V|java/util/Calendar\\.getInstance.*"
+                            + "|java/lang/management/RuntimeMXBean\\.get(Uptime|StartTime).*"),
             HiddenInput.RANDOMNESS,
             Pattern.compile(
                     "java/lang/(Strict)?Math\\.random.*|java/util/UUID\\.randomUUID.*|java/.*Random\\.(<init>\\(\\)|current).*"
-                            + "|java/util/Collections\\.shuffle\\(Ljava/util/List;\\)V|java/util/random/\\w+\\.getDefault.*"),
+                            + "|java/util/Collections\\.shuffle\\(Ljava/util/List;\\)V|java/util/random/\\w+\\.(getDefault|of).*"
+                            + "|java/security/SecureRandom\\.getInstance.*"),
             HiddenInput.THREADS,
             Pattern.compile(
                     "java/util/.*\\.(parallel|parallelStream|\\w+Async|submit|execute|invokeAll)\\(.*|java/lang/Thread\\.start.*"));
@@ -39,7 +41,11 @@ final class Suspects {
         return calls.size() == 1 ? blame(broken, calls.keySet().iterator().next(), calls) : broken;
     }
 
-    /** Does the same after experiments have ruled out what the calling thread reads. */
+    static boolean readsClock(Class<?> application) {
+        return callsOf(application).containsKey(HiddenInput.CLOCK);
+    }
+
+    /** Does the same as {@link #blame(BrokenRule, Class)} after experiments have ruled out what the calling thread reads. */
     static BrokenRule blameThreads(BrokenRule broken, Class<?> application) {
         Map<HiddenInput, String> calls = callsOf(application);
         return calls.containsKey(HiddenInput.THREADS)

@@ -37,6 +37,17 @@ record Transcript(List<Observation> steps, Optional<String> failure) {
         return Optional.of(new Difference(text, false));
     }
 
+    /** Returns the batch in the second half after which the state has the most rows. Timers may have emptied it by the end. */
+    int fullestStep() {
+        int fullest = steps.size() / 2;
+        for (int batch = fullest; batch < steps.size(); batch++) {
+            if (steps.get(batch).state().size() > steps.get(fullest).state().size()) {
+                fullest = batch;
+            }
+        }
+        return fullest;
+    }
+
     /** Returns a checksum of the steps, so that not every transcript must be kept and sent. */
     int fingerprint() {
         CRC32C checksum = new CRC32C();

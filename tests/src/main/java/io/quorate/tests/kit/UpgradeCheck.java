@@ -140,11 +140,9 @@ final class UpgradeCheck {
 
         /** Returns the number of restarts. */
         int run() {
-            if (scenario.to() <= old.newest()) {
-                try (Replay run = open(old)) {
-                    for (int batch = 0; batch < scenario.batches(); batch++) {
-                        step(run, old, batch, Finding.BUILDS_DIFFER, "in " + old);
-                    }
+            try (Replay run = open(old)) {
+                while (run.hasNext() && scenario.versionAfter(run.nextBatch()) <= old.newest()) {
+                    step(run, old, run.nextBatch(), Finding.BUILDS_DIFFER, "in " + old);
                 }
             }
             runWithRestarts(old);

@@ -192,6 +192,64 @@ class RangesAndNamedKeysTest {
                 .check();
     }
 
+    private static void assertCaughtOnEverySeed(Supplier<Folders> bug, String... message) {
+        for (long seed = 1000; seed <= 10_000; seed += 1000) {
+            assertThatThrownBy(check(bug).histories(30, 40).seed(seed)::check).hasMessageContainingAll(message);
+        }
+    }
+
+    @Test
+    void theKitFindsACommandThatWritesAKeyWhichItDoesNotName() {
+        assertCaughtOnEverySeed(
+                () -> new Folders() {
+                    @Override
+                    public List<Bytes> routingKeysOfCommand(Bytes command) {
+                        return super.routingKeysOfCommand(command).subList(0, 1);
+                    }
+                },
+                "ROUTING_KEYS_WRONG: a second trim deleted key");
+    }
+
+    @Test
+    void theKitFindsATimerWhoseRoutingKeyItsCommandDoesNotName() {
+        assertCaughtOnEverySeed(
+                () -> new Folders() {
+                    @Override
+                    public ApplyResult apply(LogEntry entry, StateTransaction state) {
+                        state.timers()
+                                .schedule(Bytes.utf8("refill/a"), entry.timestampMillis() + 1, Bytes.utf8("add a"));
+                        return ApplyResult.OK;
+                    }
+                },
+                "ROUTING_KEYS_WRONG: timer 'refill/a'",
+                "names 'a'");
+    }
+
+    @Test
+    void theKitFindsATrimThatDeletesPastTheKeyOfAnotherShard() {
+        assertCaughtOnEverySeed(
+                () -> new Folders() {
+                    @Override
+                    public Optional<Bytes> trim(
+                            LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction state) {
+                        state.scan(from, Optional.empty(), (key, value) -> {
+                            if (!keeps.test(key.slice(0, 1))) {
+                                state.deleteRange(key, Optional.empty());
+                            }
+                            return true;
+                        });
+                        return Optional.empty();
+                    }
+
+                    @Override
+                    public List<Bytes> routingKeysOfCommand(Bytes command) {
+                        return List.of();
+                    }
+                },
+                "TRIM_FAILED: trim deleted key",
+                "in both halves");
+    }
+
     @Test
     void theKitPassesThemAndFindsAFaultInTheNamingOfKeys() {
         assertThat(check(Folders::new).check().histories()).isEqualTo(8);
@@ -199,7 +257,8 @@ class RangesAndNamedKeysTest {
         assertThatThrownBy(check(() -> new Folders() {
                     @Override
                     public List<Bytes> routingKeysOfCommand(Bytes command) {
-                        return List.of(Bytes.utf8(command.utf8().split(" ")[2]));
+                        String[] words = command.utf8().split(" ");
+                        return List.of(Bytes.utf8(words[1]), Bytes.utf8(words[2]));
                     }
                 })::check)
                 .hasMessageContaining("VALIDATE_FAILED: routingKeysOfCommand threw for command 'add ");

@@ -191,6 +191,21 @@ final class TypicalBugs {
         }
     }
 
+    static final class RemembersWhatItHinted extends Rentals {
+        private int length;
+
+        @Override
+        public List<Bytes> keysToRead(Bytes command) {
+            length = command.length();
+            return List.of();
+        }
+
+        @Override
+        String note(String name, LogEntry entry) {
+            return name + length;
+        }
+    }
+
     static final class ThrowsWhenATimerFires extends Rentals {
         @Override
         void giveBack(Bytes item, StateTransaction state) {

@@ -1,9 +1,11 @@
 package io.quorate.tests.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
@@ -14,10 +16,12 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,6 +87,7 @@ class TypicalBugsTest {
         "CountsInAStaticField, NOT_DETERMINISTIC, STATIC_FIELD",
         "CountsInAField, STATE_OUTSIDE_TRANSACTION,",
         "RemembersWhatItValidated, READ_CHANGED_STATE,",
+        "RemembersWhatItHinted, READ_CHANGED_STATE,",
         "ThrowsWhenATimerFires, APPLY_FAILED,",
         "ThrowsAtTheOlderVersion, APPLY_FAILED,",
         "ReadsPastTheEndInValidate, VALIDATE_FAILED,",
@@ -117,6 +122,58 @@ class TypicalBugsTest {
 
         assertThat(error.finding()).isIn(Finding.NOT_DETERMINISTIC, Finding.QUERY_DIFFERS);
         assertThat(error.hiddenInput()).contains(HiddenInput.CLOCK);
+    }
+
+    @Test
+    void withoutAnotherJvmTheRealClockOvertakesAHistory() {
+        assertThatThrownBy(check(TypicalBugs.ComparesTheClock::new, 1).otherJvms(0)::check)
+                .hasMessageContainingAll("NOT_DETERMINISTIC", "a moment later", "cause: the machine's clock");
+    }
+
+    /** Its timer sets itself again for the time that a function gives. */
+    private static Supplier<Rentals> sweeping(LongUnaryOperator nextDue) {
+        return () -> new Rentals() {
+            @Override
+            void giveBack(Bytes item, StateTransaction state) {
+                long due = nextDue.applyAsLong(state.get(Bytes.EMPTY)
+                        .map(row -> Long.parseLong(row.utf8()))
+                        .orElse(0L));
+                state.put(Bytes.EMPTY, Bytes.utf8(Long.toString(due)));
+                state.timers().schedule(Bytes.EMPTY, due, Bytes.utf8("return all"));
+            }
+
+            @Override
+            public OptionalInt trimsSinceVersion() {
+                return OptionalInt.empty();
+            }
+        };
+    }
+
+    @Test
+    void aTimerMayCatchUpButMustNotStayDue() {
+        check(sweeping(due -> due + 1000), 1).otherJvms(0).check();
+
+        assertThatThrownBy(check(sweeping(due -> 1000), 1).otherJvms(0)::check)
+                .hasMessageContaining("TIMER_LOOP: the timer's command 'return all' is still due at 1000");
+    }
+
+    @Test
+    void aRareDifferenceBetweenBuildsIsNotBlamedOnTheRaise() {
+        Supplier<Rentals> old = () -> new Rentals() {
+            @Override
+            public int version() {
+                return 1;
+            }
+
+            @Override
+            String note(String name, LogEntry entry) {
+                return entry.timestampMillis() % 3 == 0 ? "?" : name;
+            }
+        };
+        for (long seed = 1000; seed <= 30_000; seed += 1000) {
+            assertThat(failure(check(Rentals::new, seed).upgradeFrom(old)).finding())
+                    .isEqualTo(Finding.BUILDS_DIFFER);
+        }
     }
 
     /** Reads all that the bugs read, but only for a log and for look-ups. */
