@@ -56,6 +56,7 @@ import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -267,6 +268,8 @@ class OwnStateStoreTest {
                             throw new IOException("out of order");
                         },
                 "hard link", (live, saved) -> Files.createLink(saved.resolve("link"), live.resolve("text")),
+                "not valid in the charset",
+                        (live, saved) -> Files.createDirectory(Path.of(URI.create(saved.toUri() + "%FF"))),
                 "symbolic link",
                         (live, saved) -> Files.createSymbolicLink(saved.resolve("link"), live.resolve("text")));
         faults.forEach((message, fault) -> {

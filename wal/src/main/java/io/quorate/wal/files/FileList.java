@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ public record FileList(List<Item> items) {
         List<Item> items = new ArrayList<>();
         try (Stream<Path> tree = Files.walk(root)) {
             for (Path file : tree.skip(1).sorted().toList()) {
-                String path = root.relativize(file).toString();
+                String path = textOf(root.relativize(file));
                 if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)) {
                     items.add(new Item(path, -1, 0));
                 } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
@@ -104,6 +105,26 @@ public record FileList(List<Item> items) {
             throw e.getCause();
         }
         return new FileList(items);
+    }
+
+    /** Refuses a name that would be stored with replacement characters, because it could not be restored. */
+    private static String textOf(Path relative) throws IOException {
+        String text = relative.toString();
+        try {
+            if (relative.getFileSystem().getPath(text).equals(relative)) {
+                return text;
+            }
+        } catch (InvalidPathException e) {
+            throw unreadableName(text, e);
+        }
+        throw unreadableName(text, null);
+    }
+
+    private static IOException unreadableName(String text, Throwable cause) {
+        return new IOException(
+                "the name '" + text + "' is not valid in the charset of the JVM's locale; use names in ASCII, or"
+                        + " in UTF-8 with a locale such as LC_ALL=C.UTF-8",
+                cause);
     }
 
     /** Creates the directories and the empty files. */
