@@ -33,6 +33,7 @@ final class DataFixture implements AutoCloseable {
 
     private final ServerSocket lock;
     private final LocalCluster nodes = LocalCluster.ofFiles(ROOT);
+    private final List<String> names = new ArrayList<>();
 
     /** Waits until no other process has a fixture open. */
     DataFixture() {
@@ -45,9 +46,13 @@ final class DataFixture implements AutoCloseable {
 
     /** Unpacks the data, and starts a node on each data directory in it. */
     void start(Path zip) throws IOException {
+        unpack(zip);
+        restart();
+    }
+
+    void unpack(Path zip) throws IOException {
         deleteRoot();
         Files.createDirectory(ROOT);
-        List<String> names = new ArrayList<>();
         try (ZipInputStream in = new ZipInputStream(Files.newInputStream(zip))) {
             for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
                 Path file = ROOT.resolve(entry.getName());
@@ -62,7 +67,16 @@ final class DataFixture implements AutoCloseable {
                 }
             }
         }
+    }
+
+    /** Stops the nodes that run, and starts all. */
+    void restart() throws IOException {
+        stop();
         nodes.startAll(names);
+    }
+
+    void stop() throws IOException {
+        nodes.stopAll();
     }
 
     /** A node refuses a copied directory, which it recognises by the inode number in the first line of this file. */

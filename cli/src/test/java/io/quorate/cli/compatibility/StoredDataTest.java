@@ -62,7 +62,7 @@ class StoredDataTest {
                 .toList();
     }
 
-    /** Each has the features of earlier releases, as a later one writes them. */
+    /** Each has the features of earlier releases, as a later one writes them. {@link ForeignLocaleTest} runs their checks. */
     static List<Path> baseFixtures() throws IOException {
         return Baselines.named("data.zip").stream()
                 .filter(StoredDataTest::isBase)
@@ -76,13 +76,6 @@ class StoredDataTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("fixtures")
     void dataOfAnEarlierBuildIsReadInFullAndTakesNewWrites(Path zip) throws IOException {
-        runChecks(zip);
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("baseFixtures")
-    @Tag("integration")
-    void dataOfOlderFeaturesThatALaterReleaseWroteIsReadInFull(Path zip) throws IOException {
         runChecks(zip);
     }
 
@@ -108,24 +101,29 @@ class StoredDataTest {
         Path checks = zip.resolveSibling("checks.txt");
         try (DataFixture fixture = new DataFixture()) {
             fixture.start(zip);
-            Iterator<String> lines = Files.readAllLines(checks).iterator();
-            String title = "";
-            while (lines.hasNext()) {
-                String line = lines.next();
-                String text = line.substring(2);
-                String context = checks + ": " + title + ": " + text;
-                switch (line.charAt(0)) {
-                    case '#' -> title = text;
-                    case '$' -> assertAnswer(context, text, lines.next());
-                    case '~' -> awaitAnswer(context, text, lines.next());
-                    case '?' -> awaitFinding(context, text, lines.next());
-                    case '!' -> assertExit(context, text, Integer.parseInt(lines.next()));
-                    case '=' -> assertSameContent(context, text.split(" "));
-                    case '+' -> append(path(text));
-                    case '%' -> assertThat(LogDigest.of(text)).as("%s", context).isEqualTo(lines.next());
-                    case '&' -> assertMatch(context, lines.next(), DataProbe.of(expand(text)));
-                    default -> throw new IllegalArgumentException(checks + " has an unknown kind of line: " + line);
-                }
+            check(checks.toString(), Files.readAllLines(checks));
+        }
+    }
+
+    /** Runs lines of checks on the fixture that is open. */
+    static void check(String source, List<String> checks) throws IOException {
+        Iterator<String> lines = checks.iterator();
+        String title = "";
+        while (lines.hasNext()) {
+            String line = lines.next();
+            String text = line.substring(2);
+            String context = source + ": " + title + ": " + text;
+            switch (line.charAt(0)) {
+                case '#' -> title = text;
+                case '$' -> assertAnswer(context, text, lines.next());
+                case '~' -> awaitAnswer(context, text, lines.next());
+                case '?' -> awaitFinding(context, text, lines.next());
+                case '!' -> assertExit(context, text, Integer.parseInt(lines.next()));
+                case '=' -> assertSameContent(context, text.split(" "));
+                case '+' -> append(path(text));
+                case '%' -> assertThat(LogDigest.of(text)).as("%s", context).isEqualTo(lines.next());
+                case '&' -> assertMatch(context, lines.next(), DataProbe.of(expand(text)));
+                default -> throw new IllegalArgumentException(source + " has an unknown kind of line: " + line);
             }
         }
     }
