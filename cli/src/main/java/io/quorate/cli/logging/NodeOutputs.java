@@ -13,7 +13,6 @@ import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
-import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,7 +43,7 @@ public final class NodeOutputs {
     public static void install() {
         OutputStream out = output(STANDARD_OUTPUT, new FileOutputStream(FileDescriptor.out)).stream();
         OutputStream err = output(STANDARD_ERROR, new FileOutputStream(FileDescriptor.err)).stream();
-        System.setOut(new PrintStream(out, true, Charset.defaultCharset()));
+        System.setOut(new PrintStream(out, true, StandardCharsets.UTF_8));
         System.setErr(new PrintStream(err, true, StandardCharsets.UTF_8));
         Runtime.getRuntime().addShutdownHook(new Thread(NodeOutputs::flush, "log-flush"));
     }
