@@ -5,7 +5,6 @@ import io.quorate.statemachine.cluster.controller.ShardReconciler;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
-import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.node.ops.ClaimedNode;
@@ -22,6 +21,7 @@ import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.NodeClaims;
 import io.quorate.statemachine.node.watch.SalvageReports;
 import io.quorate.statemachine.node.watch.StandingWatch;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
@@ -106,7 +106,7 @@ final class NodeDuties implements NodeModule {
                 timer,
                 threads.pool(config.node() + "-place", 1, Stop.FINISH),
                 "[" + config.node() + "] the renewal of PLACE",
-                parts.directory()::outdateCopies,
+                () -> threads.watch().run(DutyRunner.DUTY, parts.directory()::outdateCopies),
                 periods.copyLifetime().toMillis());
     }
 
@@ -156,7 +156,11 @@ final class NodeDuties implements NodeModule {
                 if (serving.isEmpty()) {
                     log.debug("[{}] stopped serving, and so cannot {}", config.node(), purpose, e);
                 } else {
-                    log.warn("[{}] cannot {} now: {}", config.node(), purpose, NodeProblems.describe(e));
+                    log.warn(
+                            "[{}] cannot {} now: {}",
+                            config.node(),
+                            purpose,
+                            e instanceof AdminException ? e.getMessage() : e.toString());
                     log.debug("[{}] the failure's trace", config.node(), e);
                 }
             }

@@ -32,6 +32,9 @@ public final class DutyRunner {
 
     private static final Duration SLOW = Duration.ofMillis(50);
 
+    /** A duty that stands still beyond all timeouts is reported as a blocked thread. */
+    public static final Work DUTY = Work.of("a periodic duty", Work.Pace.STEADY);
+
     private final NodeId node;
     private final ThreadOwner owner;
     private final Executor workers;
@@ -107,7 +110,6 @@ public final class DutyRunner {
         private final String name;
         private final long periodTicks;
         private final Runnable work;
-        private final Work watched = Work.of("a periodic duty", Work.Pace.STEADY);
 
         /** Owned by the timer. */
         private long idleTicks;
@@ -130,7 +132,7 @@ public final class DutyRunner {
             try {
                 thread.setName(name);
                 if (!owner.isStopped()) {
-                    owner.watch().run(watched, work);
+                    owner.watch().run(DUTY, work);
                 }
             } catch (RuntimeException | Error e) {
                 if (owner.isStopped()) {
