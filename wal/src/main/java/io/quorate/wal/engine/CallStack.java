@@ -23,8 +23,10 @@ record CallStack(List<StackTraceElement> frames, boolean timedWait) {
         return packages.stream().anyMatch(frame.getClassName()::startsWith);
     }
 
+    /** Also leaves out the classes that the JVM generates for lambdas. */
     private Stream<StackTraceElement> outsideJdk() {
-        return frames.stream().filter(frame -> !isIn(frame, JDK));
+        return frames.stream()
+                .filter(frame -> !isIn(frame, JDK) && !frame.getClassName().contains("$$Lambda"));
     }
 
     boolean isInLogCall() {

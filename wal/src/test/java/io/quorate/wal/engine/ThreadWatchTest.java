@@ -159,6 +159,7 @@ class ThreadWatchTest {
                         new StackTraceElement("java.net.Socket", "read", "Socket.java", 1),
                         new StackTraceElement("org.db.Driver", "fetch", "Driver.java", 2),
                         new StackTraceElement("shop.Reports", "query", "Reports.java", 3),
+                        new StackTraceElement("shop.Reports$$Lambda$7/0x01", "apply", null, -1),
                         new StackTraceElement("io.quorate.StateReader", "query", "StateReader.java", 4)),
                 false);
 
