@@ -1,5 +1,8 @@
 package io.quorate.cli.node;
 
+import io.quorate.wal.io.TemporaryDirectory;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.security.GeneralSecurityException;
 import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
@@ -26,6 +29,7 @@ final class NativeCurves extends Provider {
     private static final long serialVersionUID = 1;
     private static final Logger log = LoggerFactory.getLogger(NativeCurves.class);
     private static final String JDK = "SunEC";
+    private static final String WORK_DIRECTORY = "org.conscrypt.native.workdir";
 
     private NativeCurves(Provider library) {
         super(NAME, "1", "ECDH and ECDSA signing by " + library.getName());
@@ -36,7 +40,22 @@ final class NativeCurves extends Provider {
 
     /** Takes precedence over the JDK's provider, unless the operator has chosen another one or the library does not load. */
     static void install() {
-        install(() -> Conscrypt.newProvider());
+        install(NativeCurves::loadConscrypt);
+    }
+
+    /** Unpacks the library where it is deleted even after a crash, unless the operator has chosen its place. */
+    private static Provider loadConscrypt() {
+        if (System.getProperty(WORK_DIRECTORY) != null) {
+            return Conscrypt.newProvider();
+        }
+        try (TemporaryDirectory directory = TemporaryDirectory.create()) {
+            System.setProperty(WORK_DIRECTORY, directory.path().toString());
+            return Conscrypt.newProvider();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            System.clearProperty(WORK_DIRECTORY);
+        }
     }
 
     static synchronized void install(Supplier<Provider> library) {

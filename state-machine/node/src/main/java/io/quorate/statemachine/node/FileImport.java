@@ -17,6 +17,7 @@ import io.quorate.wal.archive.SnapshotFile;
 import io.quorate.wal.files.FileList;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.io.Directory;
+import io.quorate.wal.io.TemporaryDirectory;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
@@ -55,15 +56,14 @@ public final class FileImport {
         if (files.items().isEmpty()) {
             throw new IllegalArgumentException(directory + " is empty");
         }
-        Path snapshot = Files.createTempFile("quorate-import", ".snapshot");
-        try {
+        try (TemporaryDirectory scratch = TemporaryDirectory.create()) {
+            Path snapshot = scratch.path().resolve("import.snapshot");
+            snapshot.toFile().deleteOnExit();
             write(new SnapshotFile.Writer(shard, application), applyVersion, tree, files, snapshot);
             try (BlockFile file = Directory.onDisk(snapshot.getParent())
                     .open(snapshot.getFileName().toString())) {
                 return restore.from(SnapshotFile.find(file).orElseThrow());
             }
-        } finally {
-            Files.deleteIfExists(snapshot);
         }
     }
 

@@ -1,13 +1,10 @@
 package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.wal.io.TemporaryDirectory;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Loads RocksDB's native code. Left alone, RocksDB unpacks 15 MB into the temporary directory at every start and removes them
@@ -15,9 +12,11 @@ import org.slf4j.LoggerFactory;
  * since the kernel keeps it for as long as it is mapped. API: internal.
  */
 public final class NativeLibrary {
-    private static final Logger log = LoggerFactory.getLogger(NativeLibrary.class);
     /** RocksDB's own variable: a directory to unpack into and to leave alone. */
     private static final String GIVEN_DIRECTORY = "ROCKSDB_SHAREDLIB_DIR";
+
+    /** Guarded by the class. */
+    private static boolean unpacked;
 
     private NativeLibrary() {}
 
@@ -28,7 +27,7 @@ public final class NativeLibrary {
      */
     public static synchronized void load() {
         try {
-            if (System.getenv(GIVEN_DIRECTORY) == null) {
+            if (!unpacked && System.getenv(GIVEN_DIRECTORY) == null) {
                 unpackAndRemove();
             }
             RocksDB.loadLibrary();
@@ -42,20 +41,9 @@ public final class NativeLibrary {
     }
 
     private static void unpackAndRemove() throws IOException {
-        Path directory = Files.createTempDirectory("quorate-rocksdb");
-        try {
-            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-        } finally {
-            remove(directory);
+        try (TemporaryDirectory directory = TemporaryDirectory.create()) {
+            NativeLibraryLoader.getInstance().loadLibrary(directory.path().toString());
         }
-    }
-
-    /** Some systems keep files that are in use; RocksDB removes them at exit then. */
-    private static void remove(Path directory) {
-        try {
-            DirectoryFiles.deleteTree(directory);
-        } catch (IOException e) {
-            log.warn("{} stays until the process ends: {}", directory, e.toString());
-        }
+        unpacked = true;
     }
 }
