@@ -1,24 +1,17 @@
 package io.quorate.server;
 
-import io.micrometer.core.instrument.FunctionCounter;
-import io.micrometer.core.instrument.Gauge;
-import io.micrometer.core.instrument.Meter;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.binder.MeterBinder;
-import io.prometheus.client.Collector;
 import io.prometheus.client.Collector.MetricFamilySamples;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,20 +22,27 @@ import org.slf4j.LoggerFactory;
  * new QuorateMetrics(server).bindTo(registry);
  * }</pre>
  *
- * <p>Counters become counters, which never decrease, even if a replica is reopened. All else becomes gauges, including the parts of a
- * histogram, so that their names stay those of {@code /metrics}. Meters come and go with the node's shards. Thread-safe.
+ * <p>Names and labels are those of {@code /metrics}. Counters become counters, which never decrease, even if a replica is reopened. All
+ * else becomes gauges, including the parts of a histogram; only a Prometheus registry gets a timer for each histogram. Meters come and go
+ * with the node's shards, and go when the server closes. While several servers share a registry, their series have the further tag
+ * {@code quorate_node}. Thread-safe.
  */
 public final class QuorateMetrics implements MeterBinder, AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(QuorateMetrics.class);
 
-    private record Key(String name, List<Tag> tags) {}
+    /** The samples that the bundled dashboard shows of the process. */
+    private static final Set<String> OF_PROCESS = Set.of(
+            "process_cpu_seconds_total",
+            "process_resident_memory_bytes",
+            "jvm_memory_bytes_used",
+            "jvm_gc_collection_seconds_sum");
 
     private final QuorateServer server;
     private final ThreadOwner threads;
 
     // Guarded by this.
-    private final Set<MeterRegistry> registries = new LinkedHashSet<>();
-    private final Map<Key, Series> series = new HashMap<>();
+    private final Map<MeterRegistry, RegistryShare> shares = new LinkedHashMap<>();
+    private boolean includesProcess;
     private boolean closed;
 
     /** Reads the server's metrics every ten seconds, until this or the server is closed. */
@@ -60,12 +60,37 @@ public final class QuorateMetrics implements MeterBinder, AutoCloseable {
         this.threads = server.threads().child();
         threads.timer("quorate-micrometer", Stop.FINISH)
                 .scheduleWithFixedDelay(this::refreshOrLog, millis, millis, TimeUnit.MILLISECONDS);
+        threads.task("quorate-micrometer-close", Stop.INTERRUPT, this::closeWithServer)
+                .start();
+    }
+
+    /**
+     * Also publishes the four {@code process_} and {@code jvm_} metrics that the bundled dashboard shows. Leave this out if the registry
+     * has Prometheus' own JVM metrics, because their names would collide.
+     *
+     * @return this
+     */
+    public synchronized QuorateMetrics includeProcess() {
+        includesProcess = true;
+        return this;
     }
 
     @Override
     public synchronized void bindTo(MeterRegistry registry) {
-        registries.add(registry);
-        refresh();
+        if (!closed && !threads.isStopped()) {
+            shares.computeIfAbsent(
+                    registry,
+                    first -> RegistryShare.open(registry, server, server.name().toString()));
+            refresh();
+        }
+    }
+
+    private void closeWithServer() {
+        try {
+            new CountDownLatch(1).await();
+        } catch (InterruptedException stopped) {
+            close();
+        }
     }
 
     private void refreshOrLog() {
@@ -77,65 +102,22 @@ public final class QuorateMetrics implements MeterBinder, AutoCloseable {
     }
 
     private synchronized void refresh() {
-        if (!closed && !registries.isEmpty()) {
-            publish(server.metricsPage().ownFamilies());
+        if (!shares.isEmpty()) {
+            publish(server.metricsPage()
+                    .families(name -> name.startsWith("quorate_") || includesProcess && OF_PROCESS.contains(name)));
         }
     }
 
     synchronized void publish(List<MetricFamilySamples> families) {
-        Set<Key> gone = new HashSet<>(series.keySet());
-        for (MetricFamilySamples family : families) {
-            for (MetricFamilySamples.Sample sample : family.samples) {
-                Key key = new Key(
-                        sample.name,
-                        IntStream.range(0, sample.labelNames.size())
-                                .mapToObj(i -> Tag.of(sample.labelNames.get(i), sample.labelValues.get(i)))
-                                .toList());
-                gone.remove(key);
-                Series one = series.computeIfAbsent(key, absent -> new Series(family.type == Collector.Type.COUNTER));
-                one.update(sample.value);
-                registries.forEach(registry ->
-                        one.meters.computeIfAbsent(registry, absent -> one.register(registry, key, family.help)));
-            }
-        }
-        gone.forEach(key -> series.remove(key).meters.forEach(MeterRegistry::remove));
+        shares.values().forEach(share -> share.publish(families));
     }
 
     /** Removes its meters from all registries. Idempotent. */
     @Override
     public synchronized void close() {
         closed = true;
+        shares.values().forEach(RegistryShare::close);
+        shares.clear();
         threads.stop();
-        publish(List.of());
-    }
-
-    /** One value, and its meter in each registry. */
-    private static final class Series {
-        private final boolean counts;
-        private final Map<MeterRegistry, Meter> meters = new HashMap<>();
-        private double lastRead;
-        private volatile double value;
-
-        Series(boolean counts) {
-            this.counts = counts;
-        }
-
-        /** A counter that has decreased began again at zero. */
-        void update(double read) {
-            value = counts ? value + (read < lastRead ? read : read - lastRead) : read;
-            lastRead = read;
-        }
-
-        Meter register(MeterRegistry registry, Key key, String help) {
-            return counts
-                    ? FunctionCounter.builder(key.name(), this, series -> series.value)
-                            .tags(key.tags())
-                            .description(help)
-                            .register(registry)
-                    : Gauge.builder(key.name(), this, series -> series.value)
-                            .tags(key.tags())
-                            .description(help)
-                            .register(registry);
-        }
     }
 }

@@ -243,8 +243,13 @@ public final class QuorateServer implements AutoCloseable {
         return all;
     }
 
+    NodeId name() {
+        return name;
+    }
+
+    /** Returns the page of {@code /metrics}, which has the findings. */
     MetricsPage metricsPage() {
-        return samples;
+        return samples.withFindings(api::findings);
     }
 
     ThreadOwner threads() {

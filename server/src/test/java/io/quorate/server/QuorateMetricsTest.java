@@ -1,6 +1,7 @@
 package io.quorate.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -20,6 +21,7 @@ class QuorateMetricsTest {
     @Test
     void countersNeverDecreaseAndMetersGoWithTheirSeries(@TempDir Path directory) throws IOException {
         MeterRegistry registry = new SimpleMeterRegistry();
+        MeterRegistry neverUnbound = new SimpleMeterRegistry();
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
@@ -41,7 +43,11 @@ class QuorateMetricsTest {
             assertThat(registry.getMeters())
                     .map(meter -> meter.getId().getName())
                     .containsExactlyInAnyOrder("quorate_tried_total", "quorate_new");
+
+            new QuorateMetrics(server, Duration.ofDays(1)).includeProcess().bindTo(neverUnbound);
+            assertThat(neverUnbound.get("jvm_memory_bytes_used").gauges()).isNotEmpty();
         }
         assertThat(registry.getMeters()).isEmpty();
+        await().until(() -> neverUnbound.getMeters().isEmpty());
     }
 }

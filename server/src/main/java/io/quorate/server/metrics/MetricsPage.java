@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
 
@@ -86,11 +87,17 @@ public final class MetricsPage {
                 .toList();
     }
 
-    /** Returns the metrics whose names begin with {@code quorate_}, with their types. */
-    public List<MetricFamilySamples> ownFamilies() {
+    /** Returns the samples whose names are wanted, in their families. */
+    public List<MetricFamilySamples> families(Predicate<String> wanted) {
         return collect().stream()
-                .filter(family -> family.name.startsWith("quorate_"))
+                .map(family -> family.filter(wanted::test))
+                .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** Returns the same page with another source of findings. */
+    public MetricsPage withFindings(Supplier<Optional<List<ClusterFinding>>> source) {
+        return new MetricsPage(own, health, level, source, usage);
     }
 
     private List<MetricFamilySamples> collect() {
