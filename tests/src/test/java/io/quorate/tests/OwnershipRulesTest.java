@@ -97,6 +97,7 @@ class OwnershipRulesTest {
                         "NodeExecutors",
                         "QuorateServer",
                         "QuorateClient",
+                        "ClientThreads",
                         "AdminClient",
                         "UdpMembership",
                         // These keep a released signature, which no node uses.

@@ -11,6 +11,7 @@ import io.quorate.statemachine.access.AccessRole;
 import io.quorate.statemachine.client.BackPressure;
 import io.quorate.statemachine.client.CallRouting;
 import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
@@ -268,7 +269,7 @@ final class ClusterGateway implements AutoCloseable {
             clients.add(0, next);
         }
         clientGroups.put(shard.shard(), group);
-        return clients.get(0).shard(shard.shard());
+        return ClientWorkers.direct(clients.get(0), shard.shard());
     }
 
     @Override

@@ -15,8 +15,10 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
@@ -28,6 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The client's one thread, which is the transport's event loop, too: between a caller and the wire, and back, there is one hand-over.
  * Work is done in turns; at the end of a turn shards send what they can, messages are written, and then callers are told.
+ * It wakes blocking callers itself, and leaves the futures of the application to {@link Callbacks}.
  */
 final class ClientLoop {
     private static final Logger LOG = LoggerFactory.getLogger(ClientLoop.class);
@@ -36,12 +39,16 @@ final class ClientLoop {
     /** How often one shard asks for its members. Replies to other requests do not tell that followers have been replaced. */
     private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /** The least bound on futures that wait for their callbacks, because clients with small limits may share the queue. */
+    private static final int MIN_BACKLOG = 16_384;
+
     private final ClientConfig config;
     private final ClientBinding binding;
     private final Admission admission;
     private final ClientCounters counters = new ClientCounters();
     private final KnownAddresses addresses = new KnownAddresses();
     private final EventLoop loop;
+    private final Callbacks callbacks;
     private final Channels channels;
     private final Future<?> ticking;
     private final CountDownLatch drained = new CountDownLatch(1);
@@ -61,11 +68,12 @@ final class ClientLoop {
     private volatile Map<String, Long> roundTripNanos = Map.of();
 
     /** @param loop shared with other clients, or this one's own */
-    ClientLoop(ClientConfig config, EventLoop loop, CallRouting routing) {
+    ClientLoop(ClientConfig config, EventLoop loop, Callbacks callbacks, CallRouting routing) {
         this.config = config;
         this.binding = new ClientBinding(config);
         this.admission = new Admission(config.maxOutstanding(), config.maxOutstandingBytes());
         this.loop = loop;
+        this.callbacks = callbacks;
         this.channels = new Channels(config, loop, address -> routing.interceptors(address, this::execute));
         this.ticking =
                 loop.scheduleWithFixedDelay(() -> turn(this::tick), TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
@@ -91,14 +99,52 @@ final class ClientLoop {
         return counters;
     }
 
+    /** Returns true on the event loop, and in a callback. */
     boolean isOwnThread() {
-        return loop.inEventLoop();
+        return loop.inEventLoop() || callbacks.isOwnThread();
+    }
+
+    /** Returns a future for the application. */
+    <T> AnswerFuture<T> newFuture() {
+        return new AnswerFuture<>(callbacks);
+    }
+
+    /** Returns a future for the application that follows one of Quorate's own code. */
+    <T> CompletableFuture<T> handOut(CompletableFuture<T> own) {
+        if (own.isDone()) {
+            return own;
+        }
+        AnswerFuture<T> future = newFuture();
+        own.whenComplete((value, failure) -> {
+            future.answer(value, failure);
+            callbacks.deliver(List.of(future));
+        });
+        return future;
+    }
+
+    /** Bounds the futures that wait for their callbacks. Returns the refusal if there is no room for one more. */
+    Optional<Rejected> admitCallback(long deadlineNanos) {
+        int limit = Math.max(MIN_BACKLOG, config.maxOutstanding());
+        if (callbacks.backlog() < limit
+                || config.whenFull() == BackPressure.BLOCK
+                        && !isOwnThread()
+                        && callbacks.awaitBacklogBelow(limit, deadlineNanos)) {
+            return Optional.empty();
+        }
+        return Optional.of(new Rejected(
+                RejectReason.QUEUE_FULL, limit + " answers of the client wait for slow or blocked callbacks"));
+    }
+
+    /** Runs a task that takes callers' requests. */
+    void wake(Runnable task) {
+        callbacks.wake(() -> execute(task));
     }
 
     /** @throws IllegalStateException on the client's own thread */
     void mayWait() {
         if (isOwnThread()) {
-            throw new IllegalStateException("the client's own thread must not wait for an answer: it would never come");
+            throw new IllegalStateException(
+                    "the client's own thread must not wait for an answer; in a callback, use the asynchronous methods");
         }
     }
 
@@ -193,10 +239,14 @@ final class ClientLoop {
             bytes += query.bytes().length();
         }
         admission.giveBack(appends.size() + queries.size(), bytes);
+        List<AnswerFuture<?>> forCallbacks = new ArrayList<>();
         for (PendingAppend append : appends) {
-            append.future().complete(append.outcome());
+            AnswerFuture.settle(append.future(), append.outcome(), null, forCallbacks);
         }
-        queries.forEach(PendingQuery::complete);
+        queries.forEach(query -> query.complete(forCallbacks));
+        if (!forCallbacks.isEmpty()) {
+            callbacks.deliver(forCallbacks);
+        }
     }
 
     void finishAppends(List<Append> appends) {
@@ -326,7 +376,7 @@ final class ClientLoop {
     /** After {@link #beginClosing}: stops once nodes have answered the goodbye, or at the deadline. */
     void endClosing(long deadlineNanos) {
         try {
-            if (!isOwnThread() && !drained.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
+            if (!loop.inEventLoop() && !drained.await(deadlineNanos - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 LOG.debug("not all nodes answered the goodbye in time");
             }
         } catch (InterruptedException interrupted) {
@@ -334,5 +384,6 @@ final class ClientLoop {
         }
         later(() -> List.copyOf(connections.values()).forEach(connection -> connection.lose("the client is closed")));
         ticking.cancel(false);
+        callbacks.awaitDelivery(deadlineNanos);
     }
 }

@@ -1,9 +1,12 @@
 package io.quorate.statemachine.client;
 
 import io.quorate.statemachine.net.RatisVersions;
+import io.quorate.wal.engine.ThreadOwner;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.thirdparty.io.netty.channel.EventLoop;
@@ -18,6 +21,7 @@ public final class ClientThreads implements AutoCloseable {
     private static final long STOP_MILLIS = 500;
 
     private final EventLoopGroup group;
+    private final Map<EventLoop, Callbacks> callbacks = new ConcurrentHashMap<>();
     /** Those that share the threads and are not closed. Guarded by this. */
     private final Set<QuorateClient> clients = new HashSet<>();
 
@@ -43,9 +47,11 @@ public final class ClientThreads implements AutoCloseable {
         }
     }
 
-    /** The thread of the next client. */
-    EventLoop next() {
-        return group.next();
+    /** Puts a client on the next thread. The clients of one thread share the threads of their callbacks too. */
+    ClientLoop newLoop(ClientConfig config, CallRouting routing) {
+        EventLoop loop = group.next();
+        return new ClientLoop(
+                config, loop, callbacks.computeIfAbsent(loop, first -> new Callbacks(new ThreadOwner())), routing);
     }
 
     /** Makes a client that is closed with the threads, if it is not before. */
@@ -82,5 +88,7 @@ public final class ClientThreads implements AutoCloseable {
         if (!own) {
             group.terminationFuture().awaitUninterruptibly(STOP_MILLIS, TimeUnit.MILLISECONDS);
         }
+        long callbacksDeadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS / 2);
+        callbacks.values().forEach(each -> each.close(callbacksDeadline));
     }
 }

@@ -37,19 +37,17 @@ record ConditionalShard(ShardHandle shard, ClientLoop loop, AppendConditions con
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return shard.submit(command, Optional.of(concern), conditions, timeout);
+        return shard.submit(command, Optional.of(concern), conditions, timeout, loop.newFuture());
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command) {
-        loop.mayWait();
-        return ShardClient.super.appendAndWait(command);
+        return new DirectShard(shard, conditions).appendAndWait(command);
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
-        loop.mayWait();
-        return ShardClient.super.appendAndWait(command, concern, timeout);
+        return new DirectShard(shard, conditions).appendAndWait(command, concern, timeout);
     }
 
     @Override

@@ -11,10 +11,16 @@ import java.util.concurrent.CompletableFuture;
 
 /** An append that a caller waits for. */
 final class PendingAppend extends Append {
-    private final CompletableFuture<AppendOutcome> future = new CompletableFuture<>();
+    private final CompletableFuture<AppendOutcome> future;
 
-    PendingAppend(Bytes command, Optional<WriteConcern> concern, AppendConditions conditions, long deadlineNanos) {
+    PendingAppend(
+            Bytes command,
+            Optional<WriteConcern> concern,
+            AppendConditions conditions,
+            long deadlineNanos,
+            CompletableFuture<AppendOutcome> future) {
         super(EntryKind.USER, command, concern, conditions, deadlineNanos);
+        this.future = future;
     }
 
     CompletableFuture<AppendOutcome> future() {

@@ -7,30 +7,40 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A read that a caller waits for. */
 final class PendingQuery extends Query {
-    private final CompletableFuture<QueryResult> future = new CompletableFuture<>();
+    private final CompletableFuture<QueryResult> future;
 
-    PendingQuery(Bytes bytes, Optional<ReadConsistency> consistency, ReadPreference preference, long deadlineNanos) {
+    PendingQuery(
+            Bytes bytes,
+            Optional<ReadConsistency> consistency,
+            ReadPreference preference,
+            long deadlineNanos,
+            CompletableFuture<QueryResult> future) {
         super(bytes, consistency, preference, deadlineNanos);
+        this.future = future;
     }
 
     CompletableFuture<QueryResult> future() {
         return future;
     }
 
-    void complete() {
+    void complete(List<AnswerFuture<?>> forCallbacks) {
         ReadAnswer answer = answer();
         if (answer instanceof ReadAnswer.Found found) {
-            future.complete(found.result());
+            AnswerFuture.settle(future, found.result(), null, forCallbacks);
         } else if (answer instanceof ReadAnswer.Refused refused) {
-            future.completeExceptionally(
+            AnswerFuture.settle(
+                    future,
+                    null,
                     refused.owner().isPresent()
                             ? new ReadUnavailableException(refused.reason(), refused.message(), refused.owner())
-                            : exception(refused.reason(), refused.message()));
+                            : exception(refused.reason(), refused.message()),
+                    forCallbacks);
         } else {
             throw new AssertionError("unhandled: " + answer);
         }

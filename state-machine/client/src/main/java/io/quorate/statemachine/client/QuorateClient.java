@@ -36,7 +36,7 @@ public final class QuorateClient implements AutoCloseable {
         if (Objects.requireNonNull(config, "config").tls().isPresent()) {
             Library.RATIS_THIRDPARTY.checkForClient();
         }
-        this.loop = new ClientLoop(config, threads.next(), routing);
+        this.loop = threads.newLoop(config, routing);
         this.threads = threads;
         this.alone = alone;
     }
@@ -95,9 +95,9 @@ public final class QuorateClient implements AutoCloseable {
     }
 
     /**
-     * Refuses to wait on the client's own thread, by which answers come.
+     * Refuses to wait on the client's own threads, which deliver answers and run callbacks.
      *
-     * @throws IllegalStateException on that thread
+     * @throws IllegalStateException on those threads
      */
     public void requireMayWait() {
         loop.mayWait();
@@ -106,6 +106,10 @@ public final class QuorateClient implements AutoCloseable {
     /** The cluster that this client talks to; empty until its seeds have named one. Asks no node, and works after {@link #close}. */
     public Optional<ClusterId> cluster() {
         return loop.binding().cluster();
+    }
+
+    ClientLoop loop() {
+        return loop;
     }
 
     ThreadOwner workers() {

@@ -32,8 +32,9 @@ import java.util.concurrent.ExecutionException;
  * as the {@link ReadPreference#PRIMARY}, and moves to another replica when that one fails. An append that may have reached a replica is
  * never sent again, and ends as {@code Indeterminate} if the answer is lost.
  *
- * <p>Futures are completed by the client's thread: what depends on them must not block there; use the {@code Async} variants for
- * what does.
+ * <p>A thread of the client completes the futures and runs their callbacks, in the order of the answers. If a callback blocks, further
+ * threads complete the later futures, so callbacks must be thread-safe. Blocking methods never wait for a callback, and throw
+ * {@code IllegalStateException} in one.
  */
 public interface ShardClient {
     ShardId id();
@@ -93,7 +94,7 @@ public interface ShardClient {
      * Appends and waits for the outcome. A caller that is interrupted while it waits gets {@code Indeterminate} and stays
      * interrupted.
      *
-     * @throws IllegalStateException on the client's own thread, which would wait for itself
+     * @throws IllegalStateException on the client's own threads, as in a callback
      */
     default AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
         return outcome(append(command, concern, timeout));
@@ -146,7 +147,7 @@ public interface ShardClient {
      * @throws ReadUnavailableException if no replica gives the consistency in time, or the caller is
      *     interrupted
      * @throws IllegalArgumentException if the application refuses the query as malformed
-     * @throws IllegalStateException on the client's own thread, which would wait for itself
+     * @throws IllegalStateException on the client's own threads, as in a callback
      */
     default QueryResult queryAndWait(Bytes query, ReadConsistency consistency, ReadPreference preference) {
         return queryAndWait(query, consistency, preference, defaultTimeout());

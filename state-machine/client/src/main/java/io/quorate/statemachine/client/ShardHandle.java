@@ -38,6 +38,7 @@ final class ShardHandle implements ShardClient {
     private final ClientLoop loop;
     private final ClientConfig config;
     private final boolean ordered;
+    private final DirectShard direct = new DirectShard(this, AppendConditions.NONE);
     private final Inbox<PendingAppend> appends = new Inbox<>();
     private final Inbox<PendingQuery> queries = new Inbox<>();
 
@@ -66,6 +67,14 @@ final class ShardHandle implements ShardClient {
         this.timer = new WakeTimer(loop, () -> step(new ShardEvent.Tick()));
     }
 
+    ShardClient direct() {
+        return direct;
+    }
+
+    void mayWait() {
+        loop.mayWait();
+    }
+
     boolean isOrdered() {
         return ordered;
     }
@@ -77,12 +86,12 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
-        return submit(command, Optional.empty(), AppendConditions.NONE, timeout);
+        return submit(command, Optional.empty(), AppendConditions.NONE, timeout, loop.newFuture());
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return submit(command, Optional.of(concern), AppendConditions.NONE, timeout);
+        return submit(command, Optional.of(concern), AppendConditions.NONE, timeout, loop.newFuture());
     }
 
     @Override
@@ -96,12 +105,16 @@ final class ShardHandle implements ShardClient {
     }
 
     CompletableFuture<AppendOutcome> submit(
-            Bytes command, Optional<WriteConcern> concern, AppendConditions conditions, Duration timeout) {
+            Bytes command,
+            Optional<WriteConcern> concern,
+            AppendConditions conditions,
+            Duration timeout,
+            CompletableFuture<AppendOutcome> future) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
-        PendingAppend append = new PendingAppend(command, concern, conditions, deadlineNanos);
+        PendingAppend append = new PendingAppend(command, concern, conditions, deadlineNanos, future);
         int bytes = append.length();
-        Optional<Rejected> refusal = admit(bytes, LogRecord.MAX_BYTES, deadlineNanos);
+        Optional<Rejected> refusal = admit(bytes, future, deadlineNanos);
         if (refusal.isPresent()) {
             return CompletableFuture.completedFuture(refusal.get());
         }
@@ -111,7 +124,7 @@ final class ShardHandle implements ShardClient {
             return CompletableFuture.completedFuture(closed());
         }
         if (added == Inbox.Added.FIRST) {
-            loop.execute(this::takeAppends);
+            loop.wake(this::takeAppends);
         }
         return append.future();
     }
@@ -121,12 +134,18 @@ final class ShardHandle implements ShardClient {
     }
 
     /** Takes room for a request; empty if it was taken. */
-    private Optional<Rejected> admit(int bytes, int maxBytes, long deadlineNanos) {
+    private Optional<Rejected> admit(int bytes, CompletableFuture<?> future, long deadlineNanos) {
+        int maxBytes = LogRecord.MAX_BYTES;
         Admission admission = loop.admission();
         if (bytes > maxBytes || bytes > admission.maxBytes()) {
             return Optional.of(new Rejected(
                     RejectReason.TOO_LARGE,
                     "request of " + bytes + " bytes, at most " + Math.min(maxBytes, admission.maxBytes())));
+        }
+        Optional<Rejected> behind =
+                future instanceof AnswerFuture ? loop.admitCallback(deadlineNanos) : Optional.empty();
+        if (behind.isPresent()) {
+            return behind;
         }
         if (admission.tryTake(bytes)) {
             return Optional.empty();
@@ -154,43 +173,45 @@ final class ShardHandle implements ShardClient {
 
     @Override
     public AppendOutcome appendAndWait(Bytes command) {
-        loop.mayWait();
-        return ShardClient.super.appendAndWait(command);
+        return direct.appendAndWait(command);
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
-        loop.mayWait();
-        return ShardClient.super.appendAndWait(command, concern, timeout);
+        return direct.appendAndWait(command, concern, timeout);
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return ask(query, Optional.empty(), preference, timeout);
+        return ask(query, Optional.empty(), preference, timeout, loop.newFuture());
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return ask(query, Optional.of(consistency), preference, timeout);
+        return ask(query, Optional.of(consistency), preference, timeout, loop.newFuture());
     }
 
-    private CompletableFuture<QueryResult> ask(
-            Bytes query, Optional<ReadConsistency> consistency, ReadPreference preference, Duration timeout) {
+    CompletableFuture<QueryResult> ask(
+            Bytes query,
+            Optional<ReadConsistency> consistency,
+            ReadPreference preference,
+            Duration timeout,
+            CompletableFuture<QueryResult> future) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
-        Optional<Rejected> refusal = admit(query.length(), LogRecord.MAX_BYTES, deadlineNanos);
+        Optional<Rejected> refusal = admit(query.length(), future, deadlineNanos);
         if (refusal.isPresent()) {
             return failed(refusal.get());
         }
-        PendingQuery pending = new PendingQuery(query, consistency, preference, deadlineNanos);
+        PendingQuery pending = new PendingQuery(query, consistency, preference, deadlineNanos, future);
         Inbox.Added added = queries.add(pending);
         if (added == Inbox.Added.CLOSED) {
             loop.admission().giveBack(1, query.length());
             return failed(closed());
         }
         if (added == Inbox.Added.FIRST) {
-            loop.execute(this::takeQueries);
+            loop.wake(this::takeQueries);
         }
         return pending.future();
     }
@@ -202,14 +223,12 @@ final class ShardHandle implements ShardClient {
     @Override
     public QueryResult queryAndWait(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        loop.mayWait();
-        return ShardClient.super.queryAndWait(query, consistency, preference, timeout);
+        return direct.queryAndWait(query, consistency, preference, timeout);
     }
 
     @Override
     public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
-        loop.mayWait();
-        return ShardClient.super.queryAndWait(query, preference, timeout);
+        return direct.queryAndWait(query, preference, timeout);
     }
 
     // From here on: the client's thread.

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.route;
 
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.RoutedHandle;
 import io.quorate.statemachine.client.ShardClient;
@@ -27,8 +28,11 @@ import java.util.stream.Stream;
 /**
  * The shard of some keys, whichever that is at the time. The route is checked for each attempt. An outdated one is safe, because a shard
  * that loses any key takes no more writes.
+ *
+ * @param blocking true for the view that serves blocking calls, whose futures never reach the application
  */
-record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey) implements RoutedHandle {
+record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> idempotencyKey, boolean blocking)
+        implements RoutedHandle {
     private static final long SHORTEST_NANOS = 1_000_000;
 
     /** The answers of a shard that does not know an append which was sent {@link #ONLY_AS_REPEAT}. */
@@ -56,13 +60,14 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
                 ? new RoutedShard(
                         router,
                         Stream.concat(keys.stream(), others.stream()).distinct().toList(),
-                        idempotencyKey)
+                        idempotencyKey,
+                        blocking)
                 : this;
     }
 
     @Override
     public ShardClient idempotent(IdempotencyKey other) {
-        return new RoutedShard(router, keys, Optional.of(other));
+        return new RoutedShard(router, keys, Optional.of(other), blocking);
     }
 
     /** @throws ReadUnavailableException unless one shard holds all keys */
@@ -94,12 +99,12 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
-        return route(command, timeout, (shard, left) -> shard.append(command, left));
+        return handOut(route(command, timeout, (shard, left) -> shard.append(command, left)));
     }
 
     @Override
     public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
-        return route(command, timeout, (shard, left) -> shard.append(command, concern, left));
+        return handOut(route(command, timeout, (shard, left) -> shard.append(command, concern, left)));
     }
 
     private CompletableFuture<AppendOutcome> route(Bytes command, Duration timeout, Request.Send<AppendOutcome> send) {
@@ -123,47 +128,55 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
     @Override
     public AppendOutcome appendAndWait(Bytes command) {
         router.client().requireMayWait();
-        return RoutedHandle.super.appendAndWait(command);
+        return blocking
+                ? RoutedHandle.super.appendAndWait(command)
+                : forBlockingCalls().appendAndWait(command);
     }
 
     @Override
     public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
         router.client().requireMayWait();
-        return RoutedHandle.super.appendAndWait(command, concern, timeout);
+        return blocking
+                ? RoutedHandle.super.appendAndWait(command, concern, timeout)
+                : forBlockingCalls().appendAndWait(command, concern, timeout);
     }
 
     @Override
     public CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
-        return begin(new Request<>(
+        return handOut(begin(new Request<>(
                 query.length(),
                 System.nanoTime() + timeout.toNanos(),
                 false,
                 (shard, left) -> shard.query(query, consistency, preference, left),
-                answer -> Optional.empty()));
+                answer -> Optional.empty())));
     }
 
     @Override
     public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
-        return begin(new Request<>(
+        return handOut(begin(new Request<>(
                 query.length(),
                 System.nanoTime() + timeout.toNanos(),
                 false,
                 (shard, left) -> shard.query(query, preference, left),
-                answer -> Optional.empty()));
+                answer -> Optional.empty())));
     }
 
     @Override
     public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
         router.client().requireMayWait();
-        return RoutedHandle.super.queryAndWait(query, preference, timeout);
+        return blocking
+                ? RoutedHandle.super.queryAndWait(query, preference, timeout)
+                : forBlockingCalls().queryAndWait(query, preference, timeout);
     }
 
     @Override
     public QueryResult queryAndWait(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
         router.client().requireMayWait();
-        return RoutedHandle.super.queryAndWait(query, consistency, preference, timeout);
+        return blocking
+                ? RoutedHandle.super.queryAndWait(query, consistency, preference, timeout)
+                : forBlockingCalls().queryAndWait(query, consistency, preference, timeout);
     }
 
     private static Optional<ReadUnavailableException> unavailable(Throwable failure) {
@@ -171,7 +184,22 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         return cause instanceof ReadUnavailableException unavailable ? Optional.of(unavailable) : Optional.empty();
     }
 
+    private RoutedShard forBlockingCalls() {
+        return new RoutedShard(router, keys, idempotencyKey, true);
+    }
+
+    /** Keeps the application's callbacks off the event loop and the threads of the route's watch. */
+    private <T> CompletableFuture<T> handOut(CompletableFuture<T> answer) {
+        return blocking ? answer : ClientWorkers.handOut(router.client(), answer);
+    }
+
     private <T> CompletableFuture<T> begin(Request<T> request) {
+        Optional<Rejected> full =
+                blocking ? Optional.empty() : ClientWorkers.admitCallback(router.client(), request.deadlineNanos());
+        if (full.isPresent()) {
+            return CompletableFuture.failedFuture(
+                    new ReadUnavailableException(full.get().reason(), full.get().message()));
+        }
         Known route = router.watch().known();
         Optional<ShardId> first = route.shardOf(keys.get(0));
         if (first.isPresent() && keys.stream().skip(1).map(route::shardOf).allMatch(first::equals)) {
@@ -196,7 +224,7 @@ record RoutedShard(Router router, List<Bytes> keys, Optional<IdempotencyKey> ide
         }
         CompletableFuture<T> answer;
         try {
-            ShardClient shard = router.client().shard(owners.get(0));
+            ShardClient shard = ClientWorkers.direct(router.client(), owners.get(0));
             answer = request.send().to(divided ? shard.fenced(ONLY_AS_REPEAT) : shard, request.left());
         } catch (IllegalStateException closed) {
             return CompletableFuture.failedFuture(

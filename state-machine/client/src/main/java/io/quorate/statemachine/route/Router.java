@@ -56,7 +56,7 @@ public final class Router {
      * The shard of a key, whichever that is at the time of each request. What a shard refuses since it is a standby waits for another route,
      * until its deadline: the shard may be handing its keys over.
      *
-     * <p>What has waited is answered on a thread of this, up to a second late where the metadata does not answer. It may be
+     * <p>What has waited is answered up to a second late where the metadata does not answer. It may be
      * overtaken by later requests: where the order of two matters, send the second when the first is answered.
      */
     public ShardClient at(Bytes key) {
@@ -76,7 +76,7 @@ public final class Router {
         if (keys.isEmpty()) {
             throw new IllegalArgumentException("route '" + name + "' needs at least one key to find a shard");
         }
-        return new RoutedShard(this, List.copyOf(keys), Optional.empty());
+        return new RoutedShard(this, List.copyOf(keys), Optional.empty(), false);
     }
 
     /** The shard that holds a key, as far as is known here; empty if none does. */

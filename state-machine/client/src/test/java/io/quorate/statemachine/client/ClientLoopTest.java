@@ -3,6 +3,7 @@ package io.quorate.statemachine.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.quorate.wal.engine.ThreadOwner;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.thirdparty.io.netty.channel.DefaultEventLoop;
@@ -12,8 +13,8 @@ import org.junit.jupiter.api.Test;
 
 class ClientLoopTest {
     private final EventLoop thread = new DefaultEventLoop();
-    private final ClientLoop loop =
-            new ClientLoop(ClientConfig.of("127.0.0.1:1"), thread, (address, executor) -> List.of());
+    private final ClientLoop loop = new ClientLoop(
+            ClientConfig.of("127.0.0.1:1"), thread, new Callbacks(new ThreadOwner()), (address, executor) -> List.of());
 
     @AfterEach
     void stop() {

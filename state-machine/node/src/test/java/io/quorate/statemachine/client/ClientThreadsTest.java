@@ -102,6 +102,34 @@ class ClientThreadsTest {
     }
 
     @Test
+    void aCallbackThatBlocksHoldsUpNoOtherCallerAndNoDeadline() {
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        try (TestCluster cluster = TestCluster.of(1);
+                ClientThreads shared = ClientThreads.of(1);
+                QuorateClient one = cluster.client(shared);
+                QuorateClient other = cluster.client(shared)) {
+            ShardClient orders = one.shard(TestCluster.ORDERS);
+            CompletableFuture<AppendOutcome> nested = new CompletableFuture<>();
+            cluster.shards.get(0).mode(TestShard.Mode.HOLD);
+            orders.append(VALUE).thenRun(() -> {
+                nested.complete(orders.append(VALUE).join());
+                release.join();
+            });
+            cluster.shards.get(0).mode(TestShard.Mode.SERVE);
+            assertThat(nested).succeedsWithin(Duration.ofSeconds(30)).isInstanceOf(Committed.class);
+
+            append(one);
+            append(other);
+            assertThat(orders.append(VALUE).join()).isInstanceOf(Committed.class);
+            cluster.shards.get(0).mode(TestShard.Mode.SWALLOW);
+            assertThat(orders.append(VALUE, Duration.ofMillis(50)).join()).isNotInstanceOf(Committed.class);
+            release.complete(null);
+        } finally {
+            release.complete(null);
+        }
+    }
+
+    @Test
     void thereIsAtLeastOne() {
         assertThatIllegalArgumentException().isThrownBy(() -> ClientThreads.of(0));
     }

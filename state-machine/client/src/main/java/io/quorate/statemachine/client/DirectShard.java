@@ -1,0 +1,85 @@
+package io.quorate.statemachine.client;
+
+import io.quorate.statemachine.client.core.AppendConditions;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.FencingToken;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.WriteConcern;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** A view of a handle whose futures complete on the event loop. It serves blocking calls, and Quorate's own code that never blocks. */
+record DirectShard(ShardHandle shard, AppendConditions conditions) implements ShardClient {
+    @Override
+    public ShardId id() {
+        return shard.id();
+    }
+
+    @Override
+    public Duration defaultTimeout() {
+        return shard.defaultTimeout();
+    }
+
+    @Override
+    public ShardClient fenced(FencingToken token) {
+        return new DirectShard(shard, conditions.with(token));
+    }
+
+    @Override
+    public ShardClient idempotent(IdempotencyKey key) {
+        return new DirectShard(shard, conditions.with(key));
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> append(Bytes command, Duration timeout) {
+        Optional<WriteConcern> concern =
+                conditions.equals(AppendConditions.NONE) ? Optional.empty() : Optional.of(WriteConcern.MAJORITY);
+        return shard.submit(command, concern, conditions, timeout, new CompletableFuture<>());
+    }
+
+    @Override
+    public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
+        return shard.submit(command, Optional.of(concern), conditions, timeout, new CompletableFuture<>());
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(Bytes query, ReadPreference preference, Duration timeout) {
+        return shard.ask(query, Optional.empty(), preference, timeout, new CompletableFuture<>());
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(
+            Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+        return shard.ask(query, Optional.of(consistency), preference, timeout, new CompletableFuture<>());
+    }
+
+    @Override
+    public AppendOutcome appendAndWait(Bytes command) {
+        shard.mayWait();
+        return ShardClient.super.appendAndWait(command);
+    }
+
+    @Override
+    public AppendOutcome appendAndWait(Bytes command, WriteConcern concern, Duration timeout) {
+        shard.mayWait();
+        return ShardClient.super.appendAndWait(command, concern, timeout);
+    }
+
+    @Override
+    public QueryResult queryAndWait(Bytes query, ReadPreference preference, Duration timeout) {
+        shard.mayWait();
+        return ShardClient.super.queryAndWait(query, preference, timeout);
+    }
+
+    @Override
+    public QueryResult queryAndWait(
+            Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+        shard.mayWait();
+        return ShardClient.super.queryAndWait(query, consistency, preference, timeout);
+    }
+}
