@@ -282,6 +282,31 @@ class RoutedApplicationTest {
         assertThat(read(client.shard(shard), "a b")).isEqualTo("a");
     }
 
+    @Test
+    void aBlockedCallbackOfARoutedRequestHoldsUpNoOther() {
+        Bytes key = utf8("callback");
+        KvClient routed = KvClient.of(Router.open(client, "two").at(key));
+        CompletableFuture<Void> release = new CompletableFuture<>();
+        Thread caller = Thread.currentThread();
+        try {
+            boolean blocks = false;
+            while (!blocks) { // A callback that is added after the answer runs on the caller's thread.
+                CompletableFuture<Boolean> entered = new CompletableFuture<>();
+                routed.getAsync(key).whenComplete((found, failure) -> {
+                    entered.complete(Thread.currentThread() != caller);
+                    if (entered.join()) {
+                        release.join();
+                    }
+                });
+                blocks = entered.join();
+            }
+            assertThat(routed.putAsync(key, key)).succeedsWithin(Duration.ofSeconds(30));
+            assertThat(routed.get(key)).isPresent();
+        } finally {
+            release.complete(null);
+        }
+    }
+
     /** These shards never came from a split, so each would apply any key. */
     @Test
     void theRouteAloneKeepsATransactionInOneShard() {
