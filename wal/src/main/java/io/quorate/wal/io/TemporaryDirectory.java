@@ -34,11 +34,11 @@ public final class TemporaryDirectory implements Closeable {
     private static final Pattern OWN = Pattern.compile(PREFIX + "\\d+");
 
     /**
-     * Native libraries that are needed only until they are loaded, and have no lock: those of the Netty in Ratis, whose place only a
-     * system property could set, and the RocksDB of earlier releases.
+     * Native libraries that are needed only until they are loaded, and have no lock: zstd and the Netty in Ratis, which unpack
+     * themselves under a long random number, and the RocksDB of earlier releases.
      */
-    private static final Pattern UNPACKED =
-            Pattern.compile("liborg_apache_ratis_thirdparty_netty_\\w+\\d\\.\\w+|quorate-rocksdb\\d+");
+    private static final Pattern UNPACKED = Pattern.compile(
+            "(liborg_apache_ratis_thirdparty_netty_\\w+|libzstd-jni-[\\d.-]+)\\d{12}\\.\\w+|quorate-rocksdb\\d+");
 
     private static final Duration LONGEST_LOADING = Duration.ofSeconds(30);
 
@@ -98,7 +98,8 @@ public final class TemporaryDirectory implements Closeable {
     }
 
     private void deleteAbandoned() {
-        try (DirectoryStream<Path> entries = Files.newDirectoryStream(path.getParent(), "{quorate-,liborg_}*")) {
+        try (DirectoryStream<Path> entries =
+                Files.newDirectoryStream(path.getParent(), "{quorate-,liborg_,libzstd-}*")) {
             UserPrincipal user = Files.getOwner(path);
             for (Path entry : entries) {
                 deleteIfAbandoned(entry, user);

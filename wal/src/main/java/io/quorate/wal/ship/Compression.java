@@ -2,15 +2,11 @@ package io.quorate.wal.ship;
 
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
-import com.github.luben.zstd.util.Native;
-import io.quorate.wal.io.TemporaryDirectory;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogRecord;
-import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.stream.Stream;
 import net.jpountz.lz4.LZ4Exception;
 import net.jpountz.lz4.LZ4Factory;
 
@@ -45,13 +41,11 @@ public enum Compression {
     ZSTD {
         @Override
         byte[] pack(byte[] bytes) {
-            loadZstd();
             return Zstd.compress(bytes);
         }
 
         @Override
         byte[] unpack(byte[] packed, int length) {
-            loadZstd();
             byte[] bytes = new byte[length];
             long read = Zstd.decompress(bytes, packed);
             if (Zstd.isError(read)) {
@@ -63,20 +57,6 @@ public enum Compression {
 
     /** Below this nothing is gained. */
     static final int FLOOR_BYTES = 256;
-
-    /** Unpacks the library where it is deleted even after a crash, unless the operator has chosen its place. */
-    private static synchronized void loadZstd() {
-        if (Native.isLoaded()
-                || Stream.of("ZstdNativePath", "ZstdTempFolder").anyMatch(System.getProperties()::containsKey)) {
-            return;
-        }
-        try (TemporaryDirectory directory = TemporaryDirectory.create()) {
-            Native.load(directory.path().toFile());
-        } catch (IOException unwritable) {
-            // It may be installed on the system. If not, this fails with an error that names the cause.
-            Native.load();
-        }
-    }
 
     abstract byte[] pack(byte[] bytes);
 

@@ -29,7 +29,9 @@ class TemporaryDirectoryTest {
         Files.createFile(killed.resolve("LOCK"));
         Files.createFile(killed.resolve("library.so"));
         Files.createDirectory(parent.resolve("quorate-scratch2"));
-        old(Files.createFile(parent.resolve("liborg_apache_ratis_thirdparty_netty_tcnative_linux_x86_64123.so")));
+        old(Files.createFile(
+                parent.resolve("liborg_apache_ratis_thirdparty_netty_tcnative_linux_x86_641234567890123456.so")));
+        old(Files.createFile(parent.resolve("libzstd-jni-1.5.7-281234567890123456.so")));
         Path ofEarlierRelease = Files.createDirectory(parent.resolve("quorate-rocksdb3"));
         Files.createFile(ofEarlierRelease.resolve("library.so"));
         old(ofEarlierRelease);
@@ -45,12 +47,16 @@ class TemporaryDirectoryTest {
         Path file = Files.createFile(data.resolve("file"));
         old(data);
         Files.createSymbolicLink(parent.resolve("quorate-scratch1"), data);
-        Path loading = Files.createFile(parent.resolve("liborg_apache_ratis_thirdparty_netty_tcnative4.so"));
+        Path loading =
+                Files.createFile(parent.resolve("liborg_apache_ratis_thirdparty_netty_tcnative1234567890123456.so"));
+        Path installed = Files.createFile(parent.resolve("libzstd-jni-1.5.7-28.so"));
+        old(installed);
 
         TemporaryDirectory.createIn(parent).close();
 
         assertThat(file).exists();
         assertThat(loading).exists();
+        assertThat(installed).exists();
     }
 
     private static void old(Path path) throws IOException {
