@@ -18,12 +18,7 @@ final class BlockedCallbacks {
     private static final Logger log = LoggerFactory.getLogger(BlockedCallbacks.class);
     private static final int MAX_PLACES = 1024;
     private static final int SHOWN_FRAMES = 16;
-    private static final List<String> NO_CALLBACKS = List.of(
-            "java.",
-            "jdk.",
-            ThreadOwner.class.getName(),
-            Callbacks.class.getName() + "$",
-            AnswerFuture.class.getName());
+    private static final List<String> NO_CALLBACKS = List.of("java.", "jdk.", AnswerFuture.class.getName());
 
     private final Executor reporter;
     private final Consumer<String> warnings;
@@ -52,6 +47,7 @@ final class BlockedCallbacks {
 
     private void name(Thread thread, StackTraceElement[] stack) {
         StackTraceElement callback = Arrays.stream(stack)
+                .takeWhile(frame -> !frame.getClassName().startsWith(Callbacks.class.getName() + "$"))
                 .filter(BlockedCallbacks::isOfApplication)
                 .reduce((inner, outer) -> outer)
                 .orElse(stack[0]);
