@@ -106,7 +106,7 @@ class SkipReplayTest {
         }
     }
 
-    /** Only Raft has a floor. Other engines bound what was applied by their synced log, which a power loss leaves as a stop does. */
+    /** Only Raft has a floor. After a power loss, other engines bound what was applied by their synced log. */
     private static byte[] readFloor(Path current) throws IOException {
         return SuiteEngine.isRaft() ? Files.readAllBytes(current.resolve(CommittedFloor.FILE_NAME)) : new byte[0];
     }
@@ -120,6 +120,12 @@ class SkipReplayTest {
         if (SuiteEngine.isRaft()) {
             loseFloor(current, earlierFloor);
             AppliedBound.settle(current, -1, UUID.randomUUID()); // as the boot before this one left it
+        } else { // The record of another boot counts as none.
+            Path group = current.getParent();
+            Files.delete(group.getParent()
+                    .resolveSibling("live")
+                    .resolve(group.getFileName())
+                    .resolve("APPLIED"));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.raft.sync;
 
+import io.quorate.statemachine.shard.apply.MachineBoot;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
@@ -47,10 +48,6 @@ public record AppliedBound(State state, UUID boot, long index) {
     /** No name that Ratis looks for. */
     public static final String FILE_NAME = "quorate-bound";
 
-    private static final Path KERNEL = Path.of("/proc/sys/kernel/random/boot_id");
-    /** Where the kernel names none: drawn once for this process, and so never that of an earlier one. */
-    private static final UUID PROCESS = UUID.randomUUID();
-
     private static final int MAGIC = 0x51424e44;
     private static final short VERSION = 1;
     private static final int BYTES = 44;
@@ -65,11 +62,7 @@ public record AppliedBound(State state, UUID boot, long index) {
 
     /** Names the present boot of this machine. */
     public static UUID presentBoot() {
-        try {
-            return UUID.fromString(Files.readString(KERNEL).strip());
-        } catch (IOException | IllegalArgumentException notLinux) {
-            return PROCESS;
-        }
+        return MachineBoot.present();
     }
 
     /**

@@ -22,6 +22,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +43,9 @@ class ReplicaDriverTest {
     /** Another member's checkpoint of the entries 0 to 2. */
     private StateCheckpoint received;
 
-    private static final class Sink implements Application {
+    private Runnable duringApply = () -> {};
+
+    private final class Sink implements Application {
         @Override
         public String name() {
             return "sink";
@@ -50,6 +53,7 @@ class ReplicaDriverTest {
 
         @Override
         public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
+            duringApply.run();
             return ApplyResult.OK;
         }
 
@@ -87,6 +91,10 @@ class ReplicaDriverTest {
     }
 
     private ReplicaDriver open(String name) throws IOException {
+        return open(name, -1);
+    }
+
+    private ReplicaDriver open(String name, long logEnd) throws IOException {
         AppliedState state = new AppliedState(
                 TestEntries.SHARD,
                 new Sink(),
@@ -97,7 +105,7 @@ class ReplicaDriverTest {
         state.checkpoints().locate(directory.resolve(name));
         ReplicaDriver driver = new ReplicaDriver(state, new ReplicaHealth(), KeptLog.nothing());
         driver.listen(new Recorder());
-        driver.restore(-1);
+        driver.restore(logEnd);
         return driver;
     }
 
@@ -128,6 +136,31 @@ class ReplicaDriverTest {
         assertThatIOException()
                 .isThrownBy(() -> replica.install(new StateCheckpoint(1, 7, received.directory())))
                 .withMessageContaining("holds the state at index 2");
+    }
+
+    @Test
+    void aRestartKnowsWhatWasAppliedAlthoughTheReplicaNeverHalted() throws IOException {
+        replica.apply(entry(0), false);
+        replica.apply(entry(1), false);
+        for (int restart = 0; restart < 2; restart++) {
+            replica.close();
+            replica = open("replica", 20);
+            long bound = replica.state().betweenBatches((state, appliedBefore) -> appliedBefore);
+            assertThat(bound).isEqualTo(1);
+        }
+    }
+
+    @Test
+    void aKillAfterARequestToStopDoesNotCountAgainstTheEntry() {
+        Path evidence = directory.resolve("replica-live").resolve(FatalEntries.FILE_NAME);
+        List<Boolean> wouldCount = new ArrayList<>();
+        duringApply = () -> {
+            wouldCount.add(Files.exists(evidence));
+            replica.state().beginClose();
+            wouldCount.add(Files.exists(evidence));
+        };
+        replica.apply(entry(0), false);
+        assertThat(wouldCount).startsWith(true, false).containsOnlyOnce(true);
     }
 
     @Test

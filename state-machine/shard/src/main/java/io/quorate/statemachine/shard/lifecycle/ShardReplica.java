@@ -487,7 +487,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     /** Stops taking appends and queries, and interrupts those that are being answered; the group is closed by its host. */
     @Override
     public void close() {
-        state.feed().close();
+        state.beginClose();
         appends.close();
         reads.close();
         health.close();

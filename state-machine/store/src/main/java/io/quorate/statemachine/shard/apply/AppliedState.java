@@ -283,6 +283,21 @@ public final class AppliedState {
         return journal;
     }
 
+    Path live() {
+        return live;
+    }
+
+    /** Returns false for a user's own kind of store, whose directory is not ours to write to. */
+    boolean ownsLiveDirectory() {
+        return store instanceof StagingStore;
+    }
+
+    /** Ends the feed. A long entry may delay the {@link #close}, and a kill during that wait does not count against the entry. */
+    public void beginClose() {
+        feed.close();
+        fatalEntries.close();
+    }
+
     /** @param index that nothing above was applied here before the group was opened */
     void wasAppliedBefore(long index) {
         appliedBefore = index;
@@ -307,8 +322,8 @@ public final class AppliedState {
             Optional<Path> saved = newest.map(StateCheckpoint::directory);
             store = manager.apply(
                     stores instanceof OwnStores own ? own.open(live, saved, orHalt) : stores.open(live, saved));
-            if (store instanceof StagingStore) { // The directory of another store is not ours to write to.
-                fatalEntries.opened(Math.max(appliedBefore, store.position().index()));
+            if (ownsLiveDirectory()) {
+                fatalEntries.opened(Math.max(appliedBefore, store.position().index()), chainListener.appliedBefore());
             }
             replica = new ReplicaStateMachine(
                     store,

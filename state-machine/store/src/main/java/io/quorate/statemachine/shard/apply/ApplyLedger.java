@@ -15,4 +15,10 @@ public interface ApplyLedger extends GatheredEntries.Log {
 
     /** Returns true if the engine is closing the group and waits for the thread that applies. */
     boolean isClosing();
+
+    /** The state was opened at an index, in a live directory where the ledger may keep a file until the next opening. */
+    default void liveDirectoryWiped(long index) throws IOException {}
+
+    /** Closes such a file. */
+    default void release() {}
 }

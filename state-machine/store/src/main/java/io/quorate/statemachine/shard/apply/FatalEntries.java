@@ -16,7 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends a crash loop: if the process has died twice while it applied the same batch, the replica halts at the entry instead of trying again.
- * An application can end the process in ways that no guard sees coming, such as one huge allocation.
+ * An application can end the process in ways that no guard sees coming, such as one huge allocation. A kill from outside looks the same,
+ * so a batch that this replica has applied before is given more attempts.
  *
  * <p>While the log is replayed, a file names the batch that is being applied, and in a batch that has had a death, also the entry. Later
  * batches cost nothing, because a start after a death replays them. The file is only a hint and is never synced. A close deletes it, and
@@ -36,6 +37,9 @@ final class FatalEntries {
     private static final long NO_BATCH = -1;
     private static final int MAX_DEATHS = 2;
 
+    /** A smaller heap or a new build can make such a batch fatal too. The systemd unit gives up after ten starts. */
+    private static final int MAX_DEATHS_IF_APPLIED_BEFORE = 6;
+
     /** Another shard may end the process while this one replays, which must not make it forget its own suspect. */
     private static final int MAX_SUSPECTS = 4;
 
@@ -51,6 +55,7 @@ final class FatalEntries {
     private boolean usable;
     private long index = NO_BATCH;
     private long lsn;
+    private long provenUpTo = NO_BATCH;
     private volatile long watchedUpTo = Long.MIN_VALUE;
     private volatile boolean marked;
     private volatile boolean inSuspect;
@@ -97,9 +102,11 @@ final class FatalEntries {
      * Begins to watch, once the store has wiped the directory.
      *
      * @param appliedBefore the last index that an earlier process can have applied
+     * @param proven an index that an earlier process is known to have applied, or -1
      */
-    synchronized void opened(long appliedBefore) {
+    synchronized void opened(long appliedBefore, long proven) {
         usable = true;
+        provenUpTo = proven;
         long last = suspects.isEmpty() ? appliedBefore : Math.max(appliedBefore, suspects.lastKey());
         watchedUpTo = Math.min(last, Long.MAX_VALUE - UNRECORDED_BATCHES) + UNRECORDED_BATCHES;
         if (!suspects.isEmpty()) {
@@ -132,11 +139,13 @@ final class FatalEntries {
 
     private synchronized void markEntry(Lsn entry) {
         Suspect suspect = suspects.get(index);
-        if (suspect != null && suspect.deaths() >= MAX_DEATHS && suspect.lsn() == entry.value()) {
+        int allowed = index <= provenUpTo ? MAX_DEATHS_IF_APPLIED_BEFORE : MAX_DEATHS;
+        if (suspect != null && suspect.deaths() >= allowed && suspect.lsn() == entry.value()) {
             throw new IllegalStateException("the process has died " + suspect.deaths()
                     + " times while it applied this entry, perhaps because its heap of " + (heapBytes >> 20)
                     + " MiB is too small. To try again, restart the node with a larger -Xmx; or stop it normally, or delete "
-                    + file + ", and start it with a corrected build");
+                    + file
+                    + ", and start it with a corrected build, or with the same one if it was killed from outside");
         }
         lsn = entry.value();
         save();

@@ -12,22 +12,24 @@ import java.util.stream.Stream;
 /**
  * The ledger for an engine that delivers only what is in its own durable log. The end of that log is the bound, unless the replica halted:
  * then an empty file {@code halted.INDEX} names the last entry that it can have applied. The file is deleted before a later entry becomes
- * visible, so normal operation writes nothing.
+ * visible. After the death of a process, {@link LastApplied} gives the bound if the machine has not rebooted.
  */
 final class HaltMarker implements ApplyLedger {
     private static final String PREFIX = "halted.";
 
     private final Path directory;
+    private final LastApplied last;
     private final long appliedBefore;
     private OptionalLong halted;
 
     /** @param logEnd the last index in the engine's log */
-    HaltMarker(Path directory, long logEnd) throws IOException {
+    HaltMarker(Path directory, long logEnd, LastApplied last) throws IOException {
+        this.last = last;
         this.directory = directory;
         this.halted = markers().stream()
                 .mapToLong(file -> Long.parseLong(file.getFileName().toString().substring(PREFIX.length())))
                 .max();
-        this.appliedBefore = halted.orElse(logEnd);
+        this.appliedBefore = halted.orElse(last.load().orElse(logEnd));
     }
 
     private List<Path> markers() throws IOException {
@@ -49,7 +51,13 @@ final class HaltMarker implements ApplyLedger {
     }
 
     @Override
+    public void liveDirectoryWiped(long index) throws IOException {
+        last.begin(Math.max(index, appliedBefore));
+    }
+
+    @Override
     public void applied(long index) throws IOException {
+        last.advance(index);
         if (halted.isPresent() && index > halted.getAsLong()) {
             for (Path marker : markers()) {
                 Files.delete(marker);
@@ -69,5 +77,10 @@ final class HaltMarker implements ApplyLedger {
     @Override
     public boolean isClosing() {
         return false;
+    }
+
+    @Override
+    public void release() {
+        last.close();
     }
 }

@@ -93,7 +93,8 @@ public final class ReplicaDriver implements GroupListener {
         Path directory = state.checkpoints().directory();
         DurableFiles.createDirectories(directory);
         state.checkpoints().reload();
-        open(new HaltMarker(directory, logEnd), position -> {});
+        LastApplied last = new LastApplied(state.live(), MachineBoot.present());
+        open(new HaltMarker(directory, logEnd, last), position -> {});
         state.chainListener().logOpened(Math.max(logEnd, state.position().index()));
         return state.checkpoints().latest();
     }
@@ -125,6 +126,9 @@ public final class ReplicaDriver implements GroupListener {
             opened = state.open(abandon, orHalt);
         } finally {
             call.end();
+        }
+        if (opened.isPresent() && state.ownsLiveDirectory()) {
+            ledger.liveDirectoryWiped(opened.get().index());
         }
         opened.ifPresent(at -> {
             gathered.clear();
@@ -454,6 +458,9 @@ public final class ReplicaDriver implements GroupListener {
     public void close() {
         flush();
         state.close();
+        if (ledger != null) {
+            ledger.release();
+        }
     }
 
     @Override

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FatalEntriesTest {
     private final List<FatalEntries> processes = new ArrayList<>();
     private long heapBytes = 256 << 20;
+    private long proven = 5;
 
     @TempDir
     private Path live;
@@ -32,7 +33,7 @@ class FatalEntriesTest {
         processes.add(entries);
         entries.load();
         Files.deleteIfExists(live.resolve(FatalEntries.FILE_NAME));
-        entries.opened(5);
+        entries.opened(5, proven);
         return entries;
     }
 
@@ -63,6 +64,15 @@ class FatalEntriesTest {
         assertHaltsAt(61);
         assertHaltsAt(61);
         replayUpTo(30);
+        assertHaltsAt(61);
+    }
+
+    @Test
+    void aBatchThatAnEarlierProcessHasAppliedSurvivesMoreKills() throws IOException {
+        proven = 6;
+        for (int kills = 0; kills < 6; kills++) {
+            replayUpTo(61);
+        }
         assertHaltsAt(61);
     }
 

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,12 +14,57 @@ class HaltMarkerTest {
     @TempDir
     Path directory;
 
+    @TempDir
+    Path live;
+
+    private UUID boot = new UUID(1, 2);
+
     private HaltMarker restart(long logEnd) throws IOException {
-        return new HaltMarker(directory, logEnd);
+        return new HaltMarker(directory, logEnd, new LastApplied(live, boot));
+    }
+
+    /** Opens the state at index 3, applies up to an index, and dies. Returns the bound that this process began with. */
+    private long run(long logEnd, long appliedUpTo) throws IOException {
+        HaltMarker marker = restart(logEnd);
+        Files.deleteIfExists(live.resolve(LastApplied.FILE_NAME));
+        marker.liveDirectoryWiped(3);
+        marker.applied(appliedUpTo);
+        marker.release();
+        return marker.appliedBefore();
     }
 
     @Test
-    void aReplicaThatNeverHaltedWritesNothingAndMayHaveAppliedItsWholeLog() throws IOException {
+    void deathsWithinOneBootKeepTheExactBound() throws IOException {
+        run(-1, 9);
+        assertThat(run(20, 5)).isEqualTo(9);
+        assertThat(run(20, 10)).isEqualTo(9);
+        assertThat(run(20, 10)).isEqualTo(10);
+    }
+
+    @Test
+    void afterARebootTheWholeLogMayHaveBeenApplied() throws IOException {
+        run(-1, 9);
+        boot = new UUID(1, 3);
+        assertThat(run(20, 9)).isEqualTo(20);
+        assertThat(run(30, 9)).isEqualTo(20);
+    }
+
+    @Test
+    void theFileOfTheBoundStaysAsItWasWrittenAndADamagedOneIsIgnored() throws IOException {
+        run(-1, 9);
+        Path file = live.resolve(LastApplied.FILE_NAME);
+        byte[] bytes = Files.readAllBytes(file);
+        assertThat(HexFormat.of().formatHex(bytes))
+                .hasSize(64)
+                .startsWith("514c4131" + "0000000000000001" + "0000000000000002" + "0000000000000009");
+
+        bytes[27] = 8;
+        Files.write(file, bytes);
+        assertThat(restart(20).appliedBefore()).isEqualTo(20);
+    }
+
+    @Test
+    void aReplicaWithoutALiveDirectoryWritesNothingAndMayHaveAppliedItsWholeLog() throws IOException {
         restart(-1).applied(9);
         assertThat(directory).isEmptyDirectory();
         assertThat(restart(20).appliedBefore()).isEqualTo(20);
