@@ -56,18 +56,6 @@ class LogSetupTest {
     }
 
     @Test
-    void aNameThatCannotBeResolvedIsNotTracedAtEachAttempt() {
-        LogSetup setup = new LogSetup();
-        setup.setContext(context);
-        setup.configure(context);
-        String channels = "org.apache.ratis.thirdparty.io.grpc.internal.ManagedChannelImpl";
-        assertThat(java.util.logging.Logger.getLogger(channels).isLoggable(java.util.logging.Level.WARNING))
-                .isFalse();
-        assertThat(java.util.logging.Logger.getLogger(channels).isLoggable(java.util.logging.Level.SEVERE))
-                .isTrue();
-    }
-
-    @Test
     void aNodeThatStopsDoesNotWarnOfPeersThatStopWithIt() {
         LoggerContext byFile = new LoggerContext();
         LogSetup.tellOfNoPeers(byFile);

@@ -67,8 +67,9 @@ public record NodeAddress(String host, int port) {
 
     /** Starts a channel that ignores the JVM's proxy settings, as the channels of Ratis do. The name is resolved on first use. */
     public NettyChannelBuilder channel() {
-        return NettyChannelBuilder.forTarget(
-                        "dns:///" + host.replace("%", "%25").replace("[", "%5B").replace("]", "%5D") + ":" + port)
-                .proxyDetector(target -> null);
+        String target = "dns:///" + host.replace("%", "%25").replace("[", "%5B").replace("]", "%5D") + ":" + port;
+        UnknownHostFilter.cover(target);
+        UnknownHostFilter.cover(host + ":" + port); // Ratis names its channels to the same node so.
+        return NettyChannelBuilder.forTarget(target).proxyDetector(address -> null);
     }
 }
