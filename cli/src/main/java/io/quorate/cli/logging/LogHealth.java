@@ -6,21 +6,27 @@ import io.quorate.cli.logging.OutputQueue.Loss;
 import io.quorate.cli.logging.OutputQueue.State;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 /** Reports outputs that take no lines, and what they have lost, because the log itself cannot. */
 final class LogHealth implements NodeModule {
     private static final Duration STALLED = Duration.ofSeconds(5);
+    private static final Duration SAVE_PERIOD = Duration.ofSeconds(1);
 
     private final Collection<LogOutput> outputs;
+    private final Optional<UnwrittenAudit> unwritten;
 
-    LogHealth(Collection<LogOutput> outputs) {
+    LogHealth(Collection<LogOutput> outputs, Optional<UnwrittenAudit> unwritten) {
+        this.unwritten = unwritten;
         this.outputs = outputs;
     }
 
@@ -44,6 +50,11 @@ final class LogHealth implements NodeModule {
     @Override
     public void start(ModuleContext node) {
         String name = node.self().node().value();
+        unwritten.ifPresent(file -> PeriodicWork.onSharedInstants(
+                node.threads().timer(name + "-audit-file", Stop.FINISH),
+                "saving the waiting audit records",
+                () -> file.follow(SAVE_PERIOD),
+                SAVE_PERIOD::toMillis));
         node.addFindingsToStatus(() -> outputs.stream()
                 .filter(LogOutput::carriesLog)
                 .flatMap(output -> findings(name, output.name(), output.queue().state()).stream())

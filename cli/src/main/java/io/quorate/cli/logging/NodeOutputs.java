@@ -102,14 +102,14 @@ public final class NodeOutputs {
 
     /** Gives a server the findings and metrics of the outputs, and logs the audit records that its last run could not write. */
     public static void attach(QuorateServer server, Path dataDirectory) {
-        LogHealth health = new LogHealth(OUTPUTS.values());
-        health.register(server.metrics());
-        NodeModules.attach(server.node(), health);
         if (!OUTPUTS.isEmpty() && unwritten.isEmpty()) {
             UnwrittenAudit file = new UnwrittenAudit(dataDirectory, OUTPUTS.values());
             file.replay();
             unwritten = Optional.of(file);
         }
+        LogHealth health = new LogHealth(OUTPUTS.values(), unwritten);
+        health.register(server.metrics());
+        NodeModules.attach(server.node(), health);
     }
 
     /** Before an exit: waits for the outputs that take lines, and saves the audit records that are left. */

@@ -1,10 +1,12 @@
 package io.quorate.cli.logging;
 
+import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -14,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A text file in the data directory with the audit records that a stalled output had not taken when the node stopped, one a line.
- * The next start logs them. After a crash it may do so twice. Thread-safe.
+ * A text file in the data directory with the audit records that a stalled output has not taken, one a line. The next
+ * start logs them. After a crash it may do so twice. Thread-safe.
  */
 final class UnwrittenAudit {
     static final String FILE = "unwritten-audit.log";
@@ -28,6 +30,9 @@ final class UnwrittenAudit {
 
     /** Whether all that the file holds has also been given to the outputs, so that it may be replaced. */
     private boolean replayed;
+
+    /** How many records were waiting or lost at the last call of {@link #follow} that saved them. */
+    private long followed;
 
     UnwrittenAudit(Path dataDirectory, Collection<LogOutput> outputs) {
         this.file = dataDirectory.resolve(FILE);
@@ -49,20 +54,31 @@ final class UnwrittenAudit {
         }
     }
 
+    /** Keeps the file up to date while an output is at least this far behind, so that a kill does not lose what waits. */
+    synchronized void follow(Duration delay) {
+        long pending = outputs.stream()
+                .map(output -> output.queue().state())
+                .filter(state -> state.delay().compareTo(delay) >= 0)
+                .mapToLong(state -> state.waitingAuditRecords() + state.lost().auditRecords())
+                .sum();
+        if (replayed && pending != followed) {
+            followed = pending;
+            save();
+        }
+    }
+
     synchronized void save() {
         List<String> records = unwritten();
         try {
-            if (!records.isEmpty()) {
-                Files.write(
-                        file,
-                        records,
-                        StandardOpenOption.CREATE,
-                        replayed ? StandardOpenOption.TRUNCATE_EXISTING : StandardOpenOption.APPEND);
-            } else if (replayed) {
+            if (replayed && records.isEmpty()) {
                 Files.deleteIfExists(file);
+            } else if (replayed) {
+                DurableFiles.writeAtomically(file, StandardCharsets.UTF_8.encode(String.join("\n", records) + "\n"));
+            } else if (!records.isEmpty()) {
+                Files.write(file, records, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
             }
         } catch (IOException e) {
-            log.error("{} audit records are lost, because {} cannot be written", records.size(), file, e);
+            log.error("cannot save {} waiting audit records in {}", records.size(), file, e);
         }
     }
 

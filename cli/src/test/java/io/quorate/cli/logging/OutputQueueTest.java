@@ -99,4 +99,25 @@ class OutputQueueTest {
         new UnwrittenAudit(directory, List.of()).replay();
         assertThat(directory).isEmptyDirectory();
     }
+
+    @Test
+    void auditRecordsThatWaitAreOnDiskBeforeAnyStopAndLeaveItWhenTheyAreWritten(@TempDir Path directory) {
+        LogOutput stalled = new LogOutput("x", OutputStream.nullOutputStream());
+        UnwrittenAudit file = new UnwrittenAudit(directory, List.of(stalled));
+        file.replay();
+        stalled.queue().add(line("audit 1"), false);
+        file.follow(Duration.ofDays(1));
+        assertThat(directory).isEmptyDirectory();
+
+        file.follow(Duration.ZERO);
+        stalled.queue().add(line("audit 2"), false);
+        file.follow(Duration.ZERO);
+        assertThat(directory.resolve(UnwrittenAudit.FILE)).hasContent("audit 1\naudit 2");
+
+        Thread reading = stalled.queue().start();
+        stalled.queue().flush(TIMEOUT, TIMEOUT);
+        reading.interrupt();
+        file.follow(Duration.ZERO);
+        assertThat(directory).isEmptyDirectory();
+    }
 }
