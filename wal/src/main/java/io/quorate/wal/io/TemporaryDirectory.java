@@ -31,14 +31,18 @@ public final class TemporaryDirectory implements Closeable {
     private static final String PREFIX = "quorate-scratch";
     private static final String LOCK = "LOCK";
     private static final int MAX_ATTEMPTS = 10;
-    private static final Pattern OWN = Pattern.compile(PREFIX + "\\d+");
+
+    /** The JDK appends a random 64-bit number. A shorter one is a user's, such as that of a node or a timestamp. */
+    private static final String RANDOM = "\\d{14,}";
+
+    private static final Pattern OWN = Pattern.compile(PREFIX + RANDOM);
 
     /**
      * Native libraries that are needed only until they are loaded, and have no lock: zstd and the Netty in Ratis, which unpack
      * themselves under a long random number, and the RocksDB of earlier releases.
      */
     private static final Pattern UNPACKED = Pattern.compile(
-            "(liborg_apache_ratis_thirdparty_netty_\\w+|libzstd-jni-[\\d.-]+)\\d{12}\\.\\w+|quorate-rocksdb\\d+");
+            "(liborg_apache_ratis_thirdparty_netty_\\w+|libzstd-jni-[\\d.-]+)\\d{12}\\.\\w+|quorate-rocksdb" + RANDOM);
 
     private static final Duration LONGEST_LOADING = Duration.ofSeconds(30);
 
