@@ -102,6 +102,7 @@ class SkipWithoutTest extends PoisonedShard {
                     .health()
                     .orElse("")
                     .contains("failed at entry " + poison + ":"));
+            assertThat(nodes.shard("n1", pair).status().health().orElseThrow()).contains("quorate shards skip");
             nodes.stop("n4");
             assertRefused(
                     admin, pair, poison, Set.of(new NodeId("n4")), "only 1 of 2 voters are left, which is no majority");

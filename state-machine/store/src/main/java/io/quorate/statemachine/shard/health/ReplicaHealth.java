@@ -70,6 +70,9 @@ public final class ReplicaHealth {
         parked = diverged
                 ? cause.getMessage()
                 : "cannot apply the entry at index " + index + ", behind lsn " + applied + ": " + cause;
+        if (cause instanceof ApplyFailedException) {
+            parked += ". If every replica fails at it and no fix is possible, see 'quorate shards skip --help'";
+        }
     }
 
     /** True if its state is another than that of the others: nothing but a snapshot or rebuilding it from them mends that. */
