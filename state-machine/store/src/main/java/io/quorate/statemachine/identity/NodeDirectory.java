@@ -15,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -252,6 +253,9 @@ public final class NodeDirectory implements AutoCloseable {
 
     private static DataDirectoryException unusable(Path directory, IOException e) {
         String why = e instanceof AccessDeniedException ? e.getMessage() + ": permission denied" : e.getMessage();
+        if (e.getCause() instanceof FileAlreadyExistsException inTheWay) {
+            why = inTheWay.getFile() + " exists, and is not a directory";
+        }
         return new DataDirectoryException(
                 Problem.UNUSABLE, "data directory " + directory + " cannot be used: " + why, e);
     }

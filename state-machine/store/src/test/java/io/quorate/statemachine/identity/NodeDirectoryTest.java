@@ -210,6 +210,8 @@ class NodeDirectoryTest {
         Files.writeString(temp.resolve("f"), "");
         assertRefused(Problem.UNUSABLE, () -> open("f", N1));
         assertRefused(Problem.UNUSABLE, () -> open("f/below", N1));
+        assertThatThrownBy(() -> open("f/below", N1))
+                .hasMessageEndingWith(temp.resolve("f") + " exists, and is not a directory");
     }
 
     private void assertRefused(Problem problem, ThrowingCallable action) {
