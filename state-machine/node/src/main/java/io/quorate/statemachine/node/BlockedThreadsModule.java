@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Checks the threads of the node and its host, on a thread that does nothing else, and reports those that are blocked. */
 final class BlockedThreadsModule implements NodeModule {
@@ -39,25 +40,28 @@ final class BlockedThreadsModule implements NodeModule {
 
     /** Returns one finding for each kind of work and place. The oldest comes first, because the others may be waiting for it. */
     static List<ClusterFinding> findings(NodeId node, List<Blocked> blocked) {
-        return blocked.stream()
+        List<List<Blocked>> causes = List.copyOf(blocked.stream()
                 .sorted(Comparator.comparing(Blocked::duration).reversed().thenComparing(Blocked::thread))
                 .collect(Collectors.groupingBy(
                         call -> new Cause(call.work(), call.place()), LinkedHashMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .limit(MAX_FINDINGS)
-                .map(calls -> finding(node, calls.get(0), calls.size() - 1))
+                .values());
+        int listed = Math.min(causes.size(), MAX_FINDINGS);
+        return IntStream.range(0, listed)
+                .mapToObj(i -> finding(node, causes.get(i), i == listed - 1 ? causes.size() - listed : 0))
                 .toList();
     }
 
-    private static ClusterFinding finding(NodeId node, Blocked oldest, int others) {
+    private static ClusterFinding finding(NodeId node, List<Blocked> calls, int unlisted) {
+        Blocked oldest = calls.get(0);
+        int others = calls.size() - 1;
         return new ClusterFinding(
                 ClusterFinding.Code.THREAD_BLOCKED,
                 node.value(),
                 oldest.work().shard().map(ShardId::value).orElse(""),
                 node + ": " + oldest.work() + " has blocked thread " + oldest.thread()
                         + (others > 0 ? " and " + others + " more" : "") + " for "
-                        + oldest.duration().toSeconds() + " s, at " + oldest.place());
+                        + oldest.duration().toSeconds() + " s, at " + oldest.place()
+                        + (unlisted > 0 ? "; " + unlisted + " more causes on this node are not listed" : ""));
     }
 
     @Override

@@ -43,5 +43,6 @@ class BlockedThreadsModuleTest {
 
         assertThat(findings).hasSize(BlockedThreadsModule.MAX_FINDINGS);
         assertThat(findings.get(0).shard()).isEqualTo("s99");
+        assertThat(findings.get(findings.size() - 1).message()).endsWith("80 more causes on this node are not listed");
     }
 }
