@@ -75,6 +75,8 @@ class SalvageTest {
         assertThatThrownBy(() -> start(3)).hasMessageContaining("quorate salvage");
 
         assertThat(ids("")).hasSize(4);
+        nodes.eventually("kv get raft early");
+        nodes.eventually("kv get paxos early");
         for (String id : ids("")) {
             CommandRun status = nodes.attempt("status");
             assertThat(status.status()).isEqualTo(ExitCode.PARTLY.status());
