@@ -22,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -195,5 +196,24 @@ class ImageRollbackTest {
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() -> nodes.status(2, shards.get(1)).applied().equals(acknowledged));
         assertThat(ReplicaComparisons.differing(nodes.data(1))).isZero();
+
+        assertThatAReopenedVoterStillWaits(shards.get(0));
+    }
+
+    /** Node n2 starts alone, so it learns of the write only while it runs. In the end, no other node that runs knows of it. */
+    private void assertThatAReopenedVoterStillWaits(ShardId raft) throws IOException {
+        Callable<Boolean> waits =
+                () -> nodes.status(2, raft).health().orElse("").contains("waits for a leader");
+        nodes.stop(1, 2, 3);
+        nodes.start(2, 1, 3);
+        await().atMost(LocalCluster.TIMEOUT).until(waits);
+
+        nodes.stop(1, 3);
+        nodes.host("n2").reopen(raft);
+        nodes.start(3);
+        // Either n2 refuses its vote to n3, or it wins one election after the other and declines each time.
+        long epoch = nodes.status(3, raft).epoch();
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> waits.call() || nodes.status(3, raft).epoch() >= epoch + 3);
     }
 }

@@ -65,6 +65,11 @@ final class ComparedLog implements ChainListener {
         this.marked = appliedBefore();
     }
 
+    /** Keeps the floor when the group is opened again, which is also what follows an election that the floor has refused. */
+    void succeed(ComparedLog closed) {
+        floor = closed.floor;
+    }
+
     @Override
     public void logOpened(long logEnd) throws IOException {
         if (logEnd < appliedBefore()) { // A repair has shortened the log, or the entry was only on other voters' disks.

@@ -48,6 +48,7 @@ final class LogExchange {
     }
 
     void add(ComparedLog log) {
+        Optional.ofNullable(logs.get(log.replica.group)).ifPresent(log::succeed);
         logs.put(log.replica.group, log);
     }
 
