@@ -57,7 +57,7 @@ public final class NodeOutputs {
         return OUTPUTS.get(name);
     }
 
-    /** Returns the appender behind a queue, or unchanged if this is not a node's process. */
+    /** Wraps the appender in a queue; returns it unchanged if this is not a node's process. */
     static Appender<ILoggingEvent> queued(Appender<ILoggingEvent> target, LoggerContext context, boolean needsCaller) {
         if (OUTPUTS.isEmpty() || target instanceof LogOutput.Queued) {
             return target;

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 
 /**
  * Decides whether a node that is not ready should still get requests. It should if all its unready replicas belong to shards that are down,
- * because no other node would serve those either. A node that is behind a working shard fails, so a rolling restart waits for it.
+ * because no other node would serve those either. A node that lags on a working shard fails, so a rolling restart waits for it.
  */
 final class ServingRule {
     private ServingRule() {}

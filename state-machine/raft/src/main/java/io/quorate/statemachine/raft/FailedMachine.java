@@ -8,7 +8,7 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /**
  * Stands in for a state machine that could not be created while the server starts, and fails that start before its log is opened. If the
- * registry itself threw, Ratis would treat the server as never started, and its close would leave threads behind that keep the JVM alive.
+ * registry itself threw, Ratis would treat the server as never started, and its close would leave running threads that keep the JVM alive.
  */
 final class FailedMachine extends BaseStateMachine {
     private final Throwable cause;
