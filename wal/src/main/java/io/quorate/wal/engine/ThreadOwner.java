@@ -50,6 +50,9 @@ public final class ThreadOwner {
     /** Shared with its parent and children. */
     private final ThreadWatch watch;
 
+    /** Shared in the same way. */
+    private final CpuShortage cpu;
+
     /** The threads of this owner and its descendants that have been started and have not ended. */
     private final Set<Owned> running = ConcurrentHashMap.newKeySet();
 
@@ -67,6 +70,17 @@ public final class ThreadOwner {
         this.parent = parent;
         this.loader = parent.map(owner -> owner.loader).orElseGet(ContextLoader::usable);
         this.watch = parent.map(owner -> owner.watch).orElseGet(ThreadWatch::new);
+        this.cpu = parent.map(owner -> owner.cpu).orElseGet(CpuShortage::new);
+    }
+
+    /** Returns how short of CPU the threads are. It reports no shortage before {@link #measureCpu}. */
+    public CpuShortage cpu() {
+        return cpu;
+    }
+
+    /** Starts the thread that measures {@link #cpu} for this owner, its ancestors and their descendants. Call it at most once for them. */
+    public void measureCpu(String threadName) {
+        cpu.start(timer(threadName, Stop.INTERRUPT));
     }
 
     /** Returns the watch over the threads of this owner, its ancestors and their descendants. */

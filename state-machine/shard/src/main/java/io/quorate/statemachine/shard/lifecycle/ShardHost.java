@@ -152,6 +152,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
      * @throws IOException if the directory is foreign or of a newer version, or the port is taken
      */
     public void start() throws IOException {
+        executors.threads().measureCpu(settings.self().node() + "-cpu");
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
         lives.read(alone::prepare);

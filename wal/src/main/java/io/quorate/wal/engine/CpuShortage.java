@@ -1,0 +1,79 @@
+package io.quorate.wal.engine;
+
+import java.util.Arrays;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells how long this node's threads wait for a processor, whether because of its own work, other processes or a container's quota. Only
+ * liveness may depend on it. It reports no shortage until it has samples. Thread-safe, and reading it costs one volatile read.
+ *
+ * <p>A scheduler wakes a sleeping thread on time even while hundreds of others starve. The probe therefore also yields, which sends it to
+ * the end of the run queue. A single long wait is a pause, for which there is {@link RunningClock}, and does not count here.
+ */
+public final class CpuShortage {
+    /** The largest result of {@link #slowdown}. */
+    public static final int MAX_SLOWDOWN = 30;
+
+    private static final long PERIOD_MILLIS = 250;
+    private static final int SAMPLES = 16;
+
+    /** The delay is the wait that this many of the samples reach. */
+    private static final int LONG_SAMPLES = 3;
+
+    /** An exchange between nodes passes through dozens of threads. The default timeouts allow for this wait in each. */
+    private static final long TOLERATED_MILLIS = 25;
+
+    // Guarded by this.
+    private final long[] waitsMillis = new long[SAMPLES];
+    private int next;
+
+    private volatile long delayMillis;
+
+    /** Samples until the timer is shut down. The timer must have no other work, because the probe delays it. */
+    void start(ScheduledExecutorService timer) {
+        timer.scheduleWithFixedDelay(new Probe(), PERIOD_MILLIS, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Adds one measured wait for a processor, and forgets the oldest. */
+    public synchronized void record(long waitMillis) {
+        waitsMillis[next] = waitMillis;
+        next = (next + 1) % SAMPLES;
+        long[] sorted = waitsMillis.clone();
+        Arrays.sort(sorted);
+        delayMillis = sorted[SAMPLES - LONG_SAMPLES];
+    }
+
+    /** Returns how long a runnable thread has waited for a processor in the last few seconds. */
+    public long delayMillis() {
+        return delayMillis;
+    }
+
+    /** Returns the factor by which timeouts should grow, from 1 on a node with spare CPU to {@link #MAX_SLOWDOWN}. */
+    public int slowdown() {
+        return (int) Math.max(1, Math.min(MAX_SLOWDOWN, delayMillis / TOLERATED_MILLIS));
+    }
+
+    /** Returns true if the node is so short of CPU that ordinary timeouts would expire without a failure. */
+    public boolean isShort() {
+        return slowdown() > 1;
+    }
+
+    /** Returns a timeout, in any unit, multiplied by the {@link #slowdown}. */
+    public long stretch(long timeout) {
+        int factor = slowdown();
+        return timeout > Long.MAX_VALUE / factor ? Long.MAX_VALUE : timeout * factor;
+    }
+
+    private final class Probe implements Runnable {
+        private long endedNanos = System.nanoTime();
+
+        @Override
+        public void run() {
+            Thread.yield();
+            long now = System.nanoTime();
+            record(Math.max(0, TimeUnit.NANOSECONDS.toMillis(now - endedNanos) - PERIOD_MILLIS));
+            endedNanos = now;
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.quorate.wal.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.api.Test;
+
+class CpuShortageTest {
+    private final CpuShortage cpu = new CpuShortage();
+
+    private void record(int samples, long waitMillis) {
+        for (int i = 0; i < samples; i++) {
+            cpu.record(waitMillis);
+        }
+    }
+
+    @Test
+    void shortWaitsStretchNothing() {
+        record(100, 40);
+
+        assertThat(cpu.isShort()).isFalse();
+        assertThat(cpu.stretch(2000)).isEqualTo(2000);
+    }
+
+    @Test
+    void twoPausesAreNoShortage() {
+        record(2, 60_000);
+
+        assertThat(cpu.isShort()).isFalse();
+    }
+
+    @Test
+    void repeatedWaitsStretchTimeoutsUntilTheyEnd() {
+        record(3, 200);
+        assertThat(cpu.isShort()).isTrue();
+        assertThat(cpu.stretch(2000)).isEqualTo(16_000);
+
+        record(16, 0);
+        assertThat(cpu.slowdown()).isEqualTo(1);
+    }
+
+    @Test
+    void theStretchHasABoundAndDoesNotOverflow() {
+        record(16, 60_000);
+
+        assertThat(cpu.slowdown()).isEqualTo(CpuShortage.MAX_SLOWDOWN);
+        assertThat(cpu.stretch(Long.MAX_VALUE / 2)).isEqualTo(Long.MAX_VALUE);
+    }
+}
