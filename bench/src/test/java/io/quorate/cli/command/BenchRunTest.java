@@ -53,6 +53,11 @@ class BenchRunTest {
         JsonNode report = json(run(List.of(QUICK), command.split(" ")).out());
         assertThat(report.path("restarts").findValuesAsText("shards")).containsExactly("20");
         assertThat(report.at("/restarts/0/failoverSeconds").isNumber()).isTrue();
+        JsonNode samples = report.at("/recoveries/0/samples");
+        JsonNode last = samples.get(samples.size() - 1);
+        assertThat(last.path("serving").asInt()).isEqualTo(20);
+        assertThat(last.path("elections").asInt()).isGreaterThanOrEqualTo(20);
+        assertThat(last.path("cpuSeconds").asDouble()).isPositive();
         JsonNode steps = report.path("steps");
         assertThat(steps.findValuesAsText("shards")).containsExactly("1", "20");
         assertThat(steps.findValuesAsText("node")).containsExactly("n1", "n2", "n3", "n1", "n2", "n3");

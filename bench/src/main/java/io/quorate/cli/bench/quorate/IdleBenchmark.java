@@ -6,7 +6,6 @@ import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.bench.system.ServerProcess;
 import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.node.Preset;
-import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -16,7 +15,6 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
@@ -28,7 +26,6 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -91,9 +88,10 @@ public record IdleBenchmark(
                     "a new client wrote to all %,d idle shards in %.1f s",
                     created,
                     (System.nanoTime() - woken) / 1e9));
-            return new IdleReport(
-                    steps,
-                    restart && created > 0 ? List.of(RestartBenchmark.run(nodes, consensus, created)) : List.of());
+            IdleReport idle = new IdleReport(steps, List.of(), List.of());
+            return restart && created > 0
+                    ? idle.and(new RestartBenchmark(nodes, consensus, created, progress).run())
+                    : idle;
         }
     }
 
@@ -143,24 +141,12 @@ public record IdleBenchmark(
     /** Writes {@link #KEY} to each shard, and returns the LSNs. */
     static List<Lsn> writeToEach(NodeProcesses nodes, int from, int to) {
         try (QuorateClient client = nodes.client(NODES, TIMEOUT)) {
-            return writeToEach(client, from, to);
+            return writes(client).toEach(from, to);
         }
     }
 
-    static List<Lsn> writeToEach(QuorateClient client, int from, int to) {
+    static ShardWrites writes(QuorateClient client) {
         Bytes put = KvCommand.put(KEY, Bytes.utf8("value")).encode();
-
-        var answers = IntStream.range(from, to)
-                .mapToObj(number -> client.shard(shard(number)).append(put))
-                .toList();
-        List<Lsn> written = new ArrayList<>();
-        for (int number = from; number < to; number++) {
-            AppendOutcome outcome = answers.get(number - from).join();
-            if (!(outcome instanceof AppendOutcome.Committed committed)) {
-                throw new ProcessFailedException("a write to shard " + shard(number) + " ended as " + outcome);
-            }
-            written.add(committed.lsn());
-        }
-        return written;
+        return new ShardWrites(number -> client.shard(shard(number)).append(put));
     }
 }

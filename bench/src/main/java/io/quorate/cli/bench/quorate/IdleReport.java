@@ -3,16 +3,36 @@ package io.quorate.cli.bench.quorate;
 import io.quorate.cli.bench.measure.BenchResult;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What idle shards cost, for each engine and number of shards. */
-public record IdleReport(List<Step> steps, List<Restart> restarts) implements BenchResult {
+public record IdleReport(List<Step> steps, List<Restart> restarts, List<RecoveryReport> recoveries)
+        implements BenchResult {
     private static final double MIB = 1 << 20;
 
     public IdleReport {
         steps = List.copyOf(steps);
         restarts = List.copyOf(restarts);
+        recoveries = List.copyOf(recoveries);
+    }
+
+    /** Returns this report, followed by another. */
+    public IdleReport and(IdleReport other) {
+        return new IdleReport(
+                Stream.concat(steps.stream(), other.steps.stream()).toList(),
+                Stream.concat(restarts.stream(), other.restarts.stream()).toList(),
+                Stream.concat(recoveries.stream(), other.recoveries.stream()).toList());
+    }
+
+    @Override
+    public Optional<String> whyUnfinished() {
+        return recoveries.stream()
+                .filter(recovery -> !recovery.failure().isEmpty())
+                .map(recovery -> "the " + recovery.consensus() + " shards did not recover: " + recovery.failure())
+                .findFirst();
     }
 
     /**
@@ -87,6 +107,11 @@ public record IdleReport(List<Step> steps, List<Restart> restarts) implements Be
 
     @Override
     public String text() {
+        return Stream.concat(Stream.of(figures()), recoveries.stream().map(RecoveryReport::text))
+                .collect(Collectors.joining("\n\n"));
+    }
+
+    private String figures() {
         return restarts.isEmpty()
                 ? costs()
                 : restarts.stream()

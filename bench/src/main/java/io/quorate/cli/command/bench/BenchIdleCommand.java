@@ -8,7 +8,6 @@ import io.quorate.cli.node.Preset;
 import io.quorate.topology.Consensus;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -76,13 +75,10 @@ final class BenchIdleCommand extends MeasuringCommand {
     BenchResult measure() throws IOException, InterruptedException {
         IdleBenchmark benchmark =
                 checked("--shards: ", () -> new IdleBenchmark(shards, preset, settle, duration, output::progress));
-        List<IdleReport.Step> steps = new ArrayList<>();
-        List<IdleReport.Restart> restarts = new ArrayList<>();
+        IdleReport report = new IdleReport(List.of(), List.of(), List.of());
         for (Consensus engine : engines.withLeader()) {
-            IdleReport report = benchmark.run(engine, nodes.launch("idle-" + engine.engine()), restart);
-            steps.addAll(report.steps());
-            restarts.addAll(report.restarts());
+            report = report.and(benchmark.run(engine, nodes.launch("idle-" + engine.engine()), restart));
         }
-        return new IdleReport(steps, restarts);
+        return report;
     }
 }

@@ -27,7 +27,8 @@ abstract class MeasuringCommand implements Callable<Integer> {
     public final Integer call() throws IOException, InterruptedException {
         BenchResult result = measure();
         output.print(result, result.text());
-        return ExitCode.OK.status();
+        result.whyUnfinished().ifPresent(output::note);
+        return (result.whyUnfinished().isPresent() ? ExitCode.FAILED : ExitCode.OK).status();
     }
 
     /** Turns a constructor's objection to the options into a usage error. */
