@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.quorate.cli.command.support.ExitCode;
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -30,10 +31,11 @@ class CommandTreeTest {
 
     @Test
     void theNextStepsOfFindingsNameCommandsThatExist() {
-        Pattern command = Pattern.compile("'(quorate( [a-z][a-z-]*)+)");
-        assertThat(Stream.of(ClusterFinding.Code.values())
-                        .flatMap(code -> command.matcher(code.nextStep).results())
-                        .map(found -> found.group(1).replaceFirst(" meta$", "")))
+        Pattern command = Pattern.compile("`(quorate( [a-z][a-z-]*)+)");
+        assertThat(ClusterFinding.Code.known().stream()
+                        .map(code -> Advice.summary(new ClusterFinding(code, "NODE", "SHARD", "")))
+                        .flatMap(summary -> command.matcher(summary).results())
+                        .map(found -> found.group(1)))
                 .isNotEmpty()
                 .isSubsetOf(everyCommand()
                         .map(line -> line.getCommandSpec().qualifiedName())

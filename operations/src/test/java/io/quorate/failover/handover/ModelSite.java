@@ -148,7 +148,7 @@ final class ModelSite {
         }
         Replica replica = replica();
         lineage.findings(replica, !rivals.isEmpty()).stream()
-                .filter(finding -> finding.code().severity != ClusterFinding.Severity.NOTICE)
+                .filter(finding -> finding.severity() != ClusterFinding.Severity.NOTICE)
                 .forEach(
                         finding -> findings.add(new Finding(this, finding.code().toString(), finding.actions())));
         if (replica.standing().succeeded()) {

@@ -24,6 +24,7 @@ import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.TransferStatus;
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
@@ -233,8 +234,9 @@ final class TopologyAssembly {
     }
 
     private HealthView health() {
+        Advice advice = Advice.forNodesOf(status);
         return new HealthView(
-                status.state(ClusterFinding.Severity.NOTICE),
+                status.state(),
                 status.nodesUp(),
                 nodes.size(),
                 shards.values().stream()
@@ -247,7 +249,9 @@ final class TopologyAssembly {
                         .distinct()
                         .limit(MAX_PROBLEMS)
                         .toList(),
-                status.findings().stream().map(ClusterFinding::toJson).toList());
+                status.findings().stream()
+                        .map(finding -> finding.toJson(advice))
+                        .toList());
     }
 
     /** Words a finding for {@code problems}, which has one line for a node or a shard. */

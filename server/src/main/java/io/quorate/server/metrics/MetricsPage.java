@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.io.Writer;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -145,10 +146,11 @@ public final class MetricsPage {
     private static MetricFamilySamples count(List<ClusterFinding> found) {
         GaugeMetricFamily family = new GaugeMetricFamily(
                 "quorate_findings", "The cluster's findings, as in 'quorate status'.", List.of("code", "severity"));
-        List<Code> codes = found.stream().map(ClusterFinding::code).toList();
-        for (Code code : Code.values()) {
-            family.addMetric(List.of(code.toString(), code.severity.toString()), Collections.frequency(codes, code));
-        }
+        Map<List<String>, Integer> counts = new LinkedHashMap<>();
+        Code.known().forEach(code -> counts.put(List.of(code.toString(), code.severity.toString()), 0));
+        found.forEach(finding ->
+                counts.merge(List.of(finding.name(), finding.severity().toString()), 1, Integer::sum));
+        counts.forEach(family::addMetric);
         return family;
     }
 }

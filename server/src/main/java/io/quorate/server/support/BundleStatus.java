@@ -1,8 +1,11 @@
 package io.quorate.server.support;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.cluster.verdict.Advice;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
@@ -55,7 +58,8 @@ final class BundleStatus {
 
     record HealthLine(NodeId observed, Optional<ShardId> shard, String state, String cause, long forMillis) {}
 
-    record FindingLine(String code, String severity, String node, String shard, String nextStep) {}
+    record FindingLine(
+            String code, String severity, String node, String shard, String nextStep, List<Advice.Step> steps) {}
 
     private BundleStatus() {}
 
@@ -101,14 +105,32 @@ final class BundleStatus {
     }
 
     static List<String> findings(ClusterStatus status) {
+        Advice advice = Advice.forNodesOf(status);
         return json(status.findings().stream()
+                .map(found -> found.withActions(found.actions().stream()
+                        .map(action -> withoutUserData(action, found))
+                        .toList()))
                 .map(found -> new FindingLine(
-                        found.code().toString(),
-                        found.code().severity.toString(),
+                        found.name(),
+                        found.severity().toString(),
                         found.node(),
                         found.shard(),
-                        found.code().nextStep))
+                        Advice.summary(found),
+                        advice.steps(found)))
                 .toList());
+    }
+
+    /** Keeps the command's name, its options, numbers, placeholders and the finding's subject. The rest may name a place or a file. */
+    private static NextAction withoutUserData(NextAction action, ClusterFinding finding) {
+        List<String> words = new ArrayList<>();
+        boolean inName = true;
+        for (String word : action.command()) {
+            boolean subject = word.equals(finding.shard()) || word.equals(finding.node());
+            inName &= word.matches("[a-z]+") && (words.size() < 2 || words.equals(List.of("standby", "arbiter")));
+            boolean harmless = !words.contains("--") && word.matches("--[a-z-]*|[0-9,]+|\\{[a-z]+}");
+            words.add(inName || subject || harmless ? word : "{omitted}");
+        }
+        return new NextAction(action.kind(), action.node(), words, action.givesUpData(), action.text());
     }
 
     private static List<String> json(List<? extends Record> lines) {

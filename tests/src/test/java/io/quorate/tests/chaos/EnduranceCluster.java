@@ -7,7 +7,6 @@ import io.quorate.cli.local.NodeProcesses;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.failover.FailoverAdmin;
 import io.quorate.statemachine.client.QuorateClient;
-import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
@@ -141,9 +140,7 @@ final class EnduranceCluster implements AutoCloseable {
                 .untilAsserted(() -> {
                     ClusterStatus status =
                             ClusterStatus.of(NodeModules.calls(admin).everybody());
-                    assertThat(status.state(ClusterFinding.Severity.WARNING))
-                            .as("%s", status.findings())
-                            .isEqualTo(ClusterStatus.State.HEALTHY);
+                    assertThat(status.state()).as("%s", status.findings()).isEqualTo(ClusterStatus.State.HEALTHY);
                 });
     }
 

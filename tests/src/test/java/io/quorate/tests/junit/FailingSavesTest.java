@@ -90,7 +90,7 @@ class FailingSavesTest {
                     .isInstanceOf(AppendOutcome.Committed.class);
         }
         awaitFindingsOn("n1", "n2", "n3");
-        assertThat(status().state(ClusterFinding.Severity.WARNING)).isEqualTo(ClusterStatus.State.DEGRADED);
+        assertThat(status().state()).isEqualTo(ClusterStatus.State.DEGRADED);
 
         cluster.restart("n1", () -> new LinksItsOptions(true));
         cluster.restart("n2");

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.cli.command.Main;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.RoomFindings;
 import io.quorate.statemachine.shard.health.DiskSpace;
@@ -95,7 +96,9 @@ class RemediesTest {
         ClusterFinding notice = RoomFindings.of(new NodeId("n2"), new DiskSpace(17 << 20, 1 << 20), List.of(replica))
                 .orElseThrow();
         Reply status = new Reply(
-                0, AdminJson.write(Map.of("findings", List.of(notice.toJson()))).toString());
+                0,
+                AdminJson.write(Map.of("findings", List.of(notice.toJson(Advice.UNADDRESSED))))
+                        .toString());
         StatusFinding finding = StatusFinding.Status.of(SITE, status).findings().get(0);
         assertThat(finding.needsOperator()).isTrue();
 

@@ -12,9 +12,9 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.cluster.verdict.FindingsText;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ClusterId;
@@ -88,18 +88,17 @@ public final class StatusCommand implements Callable<Integer> {
                 describeHealth(status.monitor(), seen -> seen.address().equals(Optional.of(silent.address())), lines);
             }
         }
-        for (Code code : Code.values()) {
-            describeFindings(code, summary.messages(code), lines);
-        }
+        Advice advice = cluster.advice();
+        lines.addAll(FindingsText.lines(status.findings(), advice));
         describeVersionNeeds(status.versionNeeds(), lines);
         status.metadataLeader()
                 .map(leader -> leader.peers().stream().map(Peer::role).toList())
                 .ifPresent(roles -> MetadataVoters.warn(Collections.frequency(roles, Role.VOTER), output));
-        output.print(json(summary, nodes), String.join(System.lineSeparator(), lines));
+        output.print(json(summary, advice, nodes), String.join(System.lineSeparator(), lines));
         return summary.exitCode().status();
     }
 
-    private static Map<String, Object> json(StatusSummary summary, List<ObjectNode> nodes) {
+    private static Map<String, Object> json(StatusSummary summary, Advice advice, List<ObjectNode> nodes) {
         ClusterStatus status = summary.status();
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("initialised", status.cluster().isPresent());
@@ -113,7 +112,9 @@ public final class StatusCommand implements Callable<Integer> {
         json.put("problems", summary.problems());
         json.put(
                 "findings",
-                status.findings().stream().map(ClusterFinding::toJson).toList());
+                status.findings().stream()
+                        .map(finding -> finding.toJson(advice))
+                        .toList());
         json.put(
                 "versionNeeds",
                 status.versionNeeds().stream().map(AdminJson::<ObjectNode>write).toList());
@@ -129,17 +130,6 @@ public final class StatusCommand implements Callable<Integer> {
             if (needs.size() > SHOWN_PER_CODE) {
                 lines.add("  - and " + (needs.size() - SHOWN_PER_CODE) + " more, which --json lists");
             }
-        }
-    }
-
-    private static void describeFindings(Code code, List<String> messages, List<String> lines) {
-        if (!messages.isEmpty()) {
-            lines.add(String.format(Locale.ROOT, "%n%s %s", code.severity, code));
-            messages.stream().limit(SHOWN_PER_CODE).forEach(message -> lines.add("  - " + message.replace('\n', ' ')));
-            if (messages.size() > SHOWN_PER_CODE) {
-                lines.add("  - and " + (messages.size() - SHOWN_PER_CODE) + " more, which --json lists");
-            }
-            lines.add("  Next: " + code.nextStep);
         }
     }
 

@@ -12,6 +12,7 @@ import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,9 +20,53 @@ import java.util.stream.Stream;
 /** Condenses the findings into the first line of {@code status}, whose wording scripts rely on. */
 record StatusSummary(Census census, ClusterStatus status) {
     private static final int NAMED = 4;
+    private static final Set<Code> WORDED = Set.of(
+            Code.ACCESS_FILE_REJECTED,
+            Code.ARBITER_PROBLEM,
+            Code.ARCHIVE_STOPPED,
+            Code.AUDIT_RECORDS_LOST,
+            Code.BACKUP_DAMAGED,
+            Code.BACKUP_FAILING,
+            Code.BACKUP_OVERDUE,
+            Code.BACKUP_UNSCHEDULED,
+            Code.CHECKPOINT_FAILING,
+            Code.HANDOVER_UNFINISHED,
+            Code.IDEMPOTENCY_KEYS_FULL,
+            Code.INIT_UNFINISHED,
+            Code.LOG_RETAINED,
+            Code.LOG_STALLED,
+            Code.MERGE_FAILING,
+            Code.METADATA_UNAVAILABLE,
+            Code.NODE_DOWN,
+            Code.NODE_MOVED,
+            Code.NODE_NOT_SERVING,
+            Code.NO_CLUSTER,
+            Code.OPERATION_RUNNING,
+            Code.POSSIBLE_LOSS,
+            Code.PRIMARY_FENCED,
+            Code.REJOIN_UNFINISHED,
+            Code.REPLICA_BEHIND,
+            Code.REPLICA_DAMAGED,
+            Code.REPLICA_DIVERGED,
+            Code.REPLICA_MISSING,
+            Code.REPLICA_PROBLEM,
+            Code.REPLICA_SET_ASIDE,
+            Code.REPLICA_UNOPENED,
+            Code.RESTORE_FENCED,
+            Code.SHARD_AT_RISK,
+            Code.SHARD_CREATING,
+            Code.SHARD_DOWN,
+            Code.STALE_STATE,
+            Code.STANDBY_STOPPED,
+            Code.STORE_STALLED,
+            Code.STRIPES_DEGRADED,
+            Code.STRIPES_LOST,
+            Code.THREAD_BLOCKED,
+            Code.TWO_SIDES,
+            Code.VOTERS_MISSING);
 
     ExitCode exitCode() {
-        return switch (status.state(ClusterFinding.Severity.WARNING)) {
+        return switch (status.state()) {
             case HEALTHY -> ExitCode.OK;
             case DEGRADED -> ExitCode.PARTLY;
             case DOWN -> ExitCode.UNAVAILABLE;
@@ -30,9 +75,7 @@ record StatusSummary(Census census, ClusterStatus status) {
 
     /** As in JSON. */
     String state() {
-        return messages(Code.NO_CLUSTER).isEmpty()
-                ? status.state(ClusterFinding.Severity.WARNING).name().toLowerCase(Locale.ROOT)
-                : "not-initialised";
+        return messages(Code.NO_CLUSTER).isEmpty() ? status.state().name().toLowerCase(Locale.ROOT) : "not-initialised";
     }
 
     Stream<ShardCondition> shards() {
@@ -101,6 +144,7 @@ record StatusSummary(Census census, ClusterStatus status) {
         problems.addAll(messages(Code.TWO_SIDES));
         problems.add(some(messages(Code.REPLICA_UNOPENED), ""));
         problems.addAll(messages(Code.METADATA_UNAVAILABLE, Code.INIT_UNFINISHED));
+        problems.add(some(unworded(), ""));
         if (exitCode() == ExitCode.PARTLY) {
             String atRisk =
                     some(findings(Code.SHARD_AT_RISK).map(ClusterFinding::shard).toList(), "");
@@ -109,6 +153,15 @@ record StatusSummary(Census census, ClusterStatus status) {
         }
         problems.removeIf(String::isEmpty);
         return problems;
+    }
+
+    /** Returns the messages of the warnings and critical findings that have no place of their own in the line. */
+    private List<String> unworded() {
+        return status.findings().stream()
+                .filter(finding ->
+                        finding.severity() != ClusterFinding.Severity.NOTICE && !WORDED.contains(finding.code()))
+                .map(ClusterFinding::message)
+                .toList();
     }
 
     List<String> messages(Code... codes) {

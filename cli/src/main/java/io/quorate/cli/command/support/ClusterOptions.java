@@ -6,6 +6,7 @@ import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -17,6 +18,7 @@ import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -34,6 +36,7 @@ import picocli.CommandLine.Spec;
 
 /** How a command reaches its cluster. A mixin. */
 public final class ClusterOptions {
+    private static final String DEFAULT_SERVER = "127.0.0.1:7001";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
     /** Where no node answers at all, an address is wrong more often than all nodes are about to start. */
     private static final Duration REACH = Duration.ofSeconds(3);
@@ -48,7 +51,7 @@ public final class ClusterOptions {
             names = {"-s", "--server"},
             paramLabel = "HOST:PORT",
             split = ",",
-            defaultValue = "${QUORATE_SERVER:-127.0.0.1:7001}",
+            defaultValue = "${QUORATE_SERVER:-" + DEFAULT_SERVER + "}",
             converter = Converters.Address.class,
             description =
                     "Nodes to ask first; they name the others. Default: QUORATE_SERVER if set, else 127.0.0.1:7001")
@@ -102,6 +105,18 @@ public final class ClusterOptions {
     /** Nodes to ask first. */
     public List<String> servers() {
         return servers;
+    }
+
+    /** Returns what words commands for this cluster. They repeat the credentials that were options, since variables stay in the shell. */
+    public Advice advice() {
+        List<String> credentials = new ArrayList<>();
+        for (String name : List.of("--tls-ca", "--tls-cert", "--tls-key", "--token-file")) {
+            spec.findOption(name).originalStringValues().stream()
+                    .filter(value -> spec.commandLine().getParseResult().hasMatchedOption(name))
+                    .forEach(value -> credentials.addAll(List.of(name, value)));
+        }
+        boolean isDefault = servers.equals(List.of(DEFAULT_SERVER)) && System.getenv("QUORATE_SERVER") == null;
+        return new Advice(isDefault ? List.of() : servers, credentials);
     }
 
     public Optional<TlsFiles> tls() {

@@ -2,7 +2,6 @@ package io.quorate.statemachine.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
@@ -27,12 +26,12 @@ class BlockedThreadsModuleTest {
     @Test
     void threadsThatOneCauseBlocksAreOneFinding() {
         assertThat(BlockedThreadsModule.findings(NODE, List.of(query("a", 1, 11), query("a", 2, 15))))
-                .containsExactly(new ClusterFinding(
-                        ClusterFinding.Code.THREAD_BLOCKED,
-                        "n1",
-                        "a",
-                        "n1: a query of shard a has blocked thread n1-query-2 and 1 more for 15 s, at Reports.query(Reports.java:7)",
-                        List.of(NextAction.WAIT, NextAction.INSPECT)));
+                .containsExactly(
+                        new ClusterFinding(
+                                ClusterFinding.Code.THREAD_BLOCKED,
+                                "n1",
+                                "a",
+                                "n1: a query of shard a has blocked thread n1-query-2 and 1 more for 15 s, at Reports.query(Reports.java:7)"));
     }
 
     @Test

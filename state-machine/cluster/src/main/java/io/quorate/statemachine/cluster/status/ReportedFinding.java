@@ -8,10 +8,21 @@ import java.util.List;
  *
  * @param code the name of a finding's code, which may be one that only a later release knows
  * @param node empty if the finding is not about one node, and likewise {@code shard}
+ * @param severity {@code critical}, {@code warning} or {@code notice}; empty from a node of release 0.5 or earlier
  */
 public record ReportedFinding(
-        String code, @IfSet String node, @IfSet String shard, String message, List<NextAction> actions) {
+        String code,
+        @IfSet String node,
+        @IfSet String shard,
+        String message,
+        List<NextAction> actions,
+        @IfSet String severity) {
     public ReportedFinding {
         actions = List.copyOf(actions);
+    }
+
+    /** Creates the report of a node that does not name the severity. */
+    public ReportedFinding(String code, String node, String shard, String message, List<NextAction> actions) {
+        this(code, node, shard, message, actions, "");
     }
 }

@@ -11,12 +11,12 @@ import java.util.Optional;
  * @param shard limits the reply to this shard and the metadata shard, and to the addresses of further nodes
  * @param brief asks for the form for callers that poll. It has no descriptors, but the leaders' slots, and the metadata if that is newer
  *     than this revision. Nodes of 0.1 answer with the full form
- * @param knowsRoom whether the caller knows the notice {@code no_room_for_copy}. One of release 0.5 would take it for a warning
+ * @param readsSeverity whether the caller reads the severity of a finding, which one of release 0.5 or earlier does not
  */
 public record StatusRequest(
         Optional<ShardId> shard,
         Optional<MetadataCopy.Revision> brief,
-        @IfSet boolean knowsRoom) {
+        @IfSet boolean readsSeverity) {
     public static final AdminOperation<StatusRequest, NodeStatus> STATUS =
             AdminOperation.read("status", StatusRequest.class, NodeStatus.class, AdminOperation.Access.STATUS);
     public static final StatusRequest ALL = new StatusRequest(Optional.empty(), Optional.empty());

@@ -5,17 +5,32 @@ import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.ReportedFinding;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
  * Something that is wrong with a cluster.
  *
  * @param node its name, or its address if nothing names it; empty if the finding is not about one node, and likewise {@code shard}
- * @param actions the next steps, to be tried in order until the finding is gone
+ * @param actions the next steps, to be tried in order until the finding is gone. They are the only source of advice, so the
+ *     message gives none
+ * @param name that of the code, or for {@link Code#UNKNOWN} the one that the node has sent
  */
-public record ClusterFinding(Code code, String node, String shard, String message, List<NextAction> actions) {
+public record ClusterFinding(
+        Code code,
+        String node,
+        String shard,
+        String message,
+        List<NextAction> actions,
+        String name,
+        Severity severity) {
     public ClusterFinding {
         actions = List.copyOf(actions);
+    }
+
+    /** Creates a finding whose case needs other steps than the usual ones. */
+    public ClusterFinding(Code code, String node, String shard, String message, List<NextAction> actions) {
+        this(code, node, shard, message, actions, code.toString(), code.severity);
     }
 
     /** Creates a finding with the usual next steps for its code. */
@@ -38,73 +53,75 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         }
     }
 
-    /** The kinds, the worst first. Their names are stable, and docs/MONITORING.md explains them. */
+    /** The kinds, the worst first. Their names are stable. {@link DefaultActions} has their usual steps, and docs/MONITORING.md explains them. */
     public enum Code {
-        NO_CLUSTER(Severity.CRITICAL, "Run 'quorate init', unless the message names a cluster that exists."),
-        METADATA_UNAVAILABLE(Severity.CRITICAL, "Check the addresses, and start a majority of the voters of meta."),
-        SHARD_DOWN(
-                Severity.CRITICAL, "Start or repair its nodes; if a majority is lost, see 'quorate recover --help'."),
-        PRIMARY_FENCED(Severity.CRITICAL, "Run 'quorate standby arbiter status'."),
-        POSSIBLE_LOSS(Severity.WARNING, "Restore what is missing, then run 'quorate losses acknowledge'."),
-        STRIPES_LOST(Severity.WARNING, "Bring back a disk with its chunks, or delete the file."),
-        NODE_DOWN(Severity.WARNING, "Start the node, or replace it with 'quorate nodes replace'."),
-        NODE_NOT_SERVING(Severity.WARNING, "Restart the node on its own data directory, or replace it."),
-        NODE_MOVED(Severity.WARNING, "If it lasts, list the new address in 'seeds', and upgrade older nodes."),
-        ACCESS_FILE_REJECTED(Severity.WARNING, "Correct the file; the node's log names each mistake."),
-        LOG_STALLED(Severity.WARNING, "Repair what reads the node's log, or the disk of its log file."),
-        AUDIT_RECORDS_LOST(Severity.WARNING, "Repair the node's log, note the gap, and restart the node."),
-        TWO_SIDES(Severity.WARNING, "Let the nodes reach each other, or stop the outdated one."),
-        STALE_STATE(Severity.WARNING, "If it lasts, follow the message, and keep the node's data directory."),
-        REPLICA_DAMAGED(Severity.WARNING, "Run 'quorate repair', and check the node's disk."),
-        REPLICA_DIVERGED(Severity.WARNING, "Run 'quorate verify', then rebuild the replica that differs."),
-        REPLICA_SET_ASIDE(
-                Severity.WARNING, "Save its writes with 'quorate salvage read', and write again what the shard lacks."),
-        REPLICA_MISSING(Severity.WARNING, "If it lasts, remove the member and add it again."),
-        REPLICA_UNOPENED(Severity.WARNING, "Remove the cause on that node."),
-        REPLICA_PROBLEM(Severity.WARNING, "Read the node's log, and check its disk and network."),
-        REPLICA_BEHIND(Severity.WARNING, "Let it catch up before you stop another node."),
-        VOTERS_MISSING(Severity.WARNING, "If it lasts, run 'quorate repair'."),
-        STRIPES_DEGRADED(Severity.WARNING, "Start the nodes, run 'quorate repair', or add a node."),
-        CHECKPOINT_FAILING(Severity.WARNING, "Remove the cause, then run 'quorate snapshot take'."),
-        IDEMPOTENCY_KEYS_FULL(Severity.WARNING, "Send fewer keys; below feature level 10, run 'shards upgrade'."),
-        MERGE_FAILING(Severity.WARNING, "Repair the function, or resolve the keys of 'quorate conflicts list'."),
-        STORE_STALLED(Severity.WARNING, "Raise 'backgroundThreads', write less, or use a faster disk."),
-        THREAD_BLOCKED(Severity.WARNING, "Repair the code or the device that the message names, or restart the node."),
-        LOG_RETAINED(Severity.WARNING, "Bring back or remove the reader or voter that the message names."),
-        STANDBY_STOPPED(Severity.WARNING, "Run 'quorate standby list'."),
-        ARCHIVE_STOPPED(Severity.WARNING, "Repair the archive's storage or slot, or start it again at the primary."),
-        BACKUP_FAILING(Severity.WARNING, "Repair the place, or run 'quorate backup schedule' with another one."),
-        BACKUP_DAMAGED(Severity.WARNING, "Check the storage, then remove the backups with 'quorate backup delete'."),
-        BACKUP_UNSCHEDULED(Severity.WARNING, "Run 'quorate backup schedule' with a new place, or with --remove."),
-        BACKUP_OVERDUE(Severity.WARNING, "Run 'quorate backup schedule', and remove the cause that it shows."),
-        ARBITER_PROBLEM(Severity.WARNING, "Run 'quorate standby arbiter status'."),
-        TIMELINES_LOW(Severity.WARNING, "Copy the shard's data to a new shard."),
-        RESTORE_FENCED(Severity.WARNING, "Remove it if the other side serves; otherwise promote it."),
-        INIT_UNFINISHED(Severity.WARNING, "If it lasts, repeat 'quorate init'."),
-        HANDOVER_UNFINISHED(Severity.WARNING, "Repeat the command, or add --abort."),
-        REJOIN_UNFINISHED(Severity.WARNING, "Repeat 'quorate standby rejoin'."),
-        OPERATION_RUNNING(Severity.WARNING, "If it lasts, run 'quorate operations list'."),
-        SHARD_CREATING(Severity.WARNING, "If it lasts, start its nodes or remove the shard."),
-        SHARD_AT_RISK(Severity.WARNING, "Repair its other replicas before you stop another node."),
-        NO_ROOM_FOR_COPY(Severity.NOTICE, "Free space or enlarge the disk, or move the replica to another node."),
-        BACKUP_RETAINED(Severity.NOTICE, "Restore what you need, then run 'quorate backup delete'."),
-        IDEMPOTENCY_KEYS_EVICTED(Severity.NOTICE, "Retry sooner than that, send fewer keys, or split the shard."),
-        TIME_AHEAD(Severity.NOTICE, "Correct the nodes' clocks. The shard's time never goes back."),
-        STANDBY_IDLE(Severity.NOTICE, "Attach it to the new primary, or promote or remove it."),
-        DETACHMENT_UNCONFIRMED(Severity.NOTICE, "Let the two clusters reach each other, or keep the standby off."),
-        SLOT_INVALIDATED(Severity.NOTICE, "Drop the slot, and start its reader from a copy of the state."),
-        COMPARISON_SUSPENDED(Severity.NOTICE, "Give the state a read view, or run 'quorate verify' at a quiet time."),
-        OBSERVER_UNLISTED(
-                Severity.NOTICE, "If it lasts, run 'quorate peers remove', or 'quorate peers add' to keep it."),
-        NODE_SUSPECT(Severity.NOTICE, "If it lasts, check the node's disk and network."),
-        REPLICA_SUSPECT(Severity.NOTICE, "If it lasts, read the node's log.");
+        NO_CLUSTER(Severity.CRITICAL),
+        METADATA_UNAVAILABLE(Severity.CRITICAL),
+        SHARD_DOWN(Severity.CRITICAL),
+        PRIMARY_FENCED(Severity.CRITICAL),
+        POSSIBLE_LOSS(Severity.WARNING),
+        STRIPES_LOST(Severity.WARNING),
+        NODE_DOWN(Severity.WARNING),
+        NODE_NOT_SERVING(Severity.WARNING),
+        NODE_MOVED(Severity.WARNING),
+        ACCESS_FILE_REJECTED(Severity.WARNING),
+        LOG_STALLED(Severity.WARNING),
+        AUDIT_RECORDS_LOST(Severity.WARNING),
+        TWO_SIDES(Severity.WARNING),
+        STALE_STATE(Severity.WARNING),
+        REPLICA_DAMAGED(Severity.WARNING),
+        REPLICA_DIVERGED(Severity.WARNING),
+        REPLICA_SET_ASIDE(Severity.WARNING),
+        REPLICA_MISSING(Severity.WARNING),
+        REPLICA_UNOPENED(Severity.WARNING),
+        REPLICA_PROBLEM(Severity.WARNING),
+        REPLICA_BEHIND(Severity.WARNING),
+        VOTERS_MISSING(Severity.WARNING),
+        STRIPES_DEGRADED(Severity.WARNING),
+        CHECKPOINT_FAILING(Severity.WARNING),
+        IDEMPOTENCY_KEYS_FULL(Severity.WARNING),
+        MERGE_FAILING(Severity.WARNING),
+        STORE_STALLED(Severity.WARNING),
+        THREAD_BLOCKED(Severity.WARNING),
+        LOG_RETAINED(Severity.WARNING),
+        STANDBY_STOPPED(Severity.WARNING),
+        ARCHIVE_STOPPED(Severity.WARNING),
+        BACKUP_FAILING(Severity.WARNING),
+        BACKUP_DAMAGED(Severity.WARNING),
+        BACKUP_UNSCHEDULED(Severity.WARNING),
+        BACKUP_OVERDUE(Severity.WARNING),
+        ARBITER_PROBLEM(Severity.WARNING),
+        TIMELINES_LOW(Severity.WARNING),
+        RESTORE_FENCED(Severity.WARNING),
+        INIT_UNFINISHED(Severity.WARNING),
+        HANDOVER_UNFINISHED(Severity.WARNING),
+        REJOIN_UNFINISHED(Severity.WARNING),
+        OPERATION_RUNNING(Severity.WARNING),
+        SHARD_CREATING(Severity.WARNING),
+        SHARD_AT_RISK(Severity.WARNING),
+        NO_ROOM_FOR_COPY(Severity.NOTICE),
+        BACKUP_RETAINED(Severity.NOTICE),
+        IDEMPOTENCY_KEYS_EVICTED(Severity.NOTICE),
+        TIME_AHEAD(Severity.NOTICE),
+        STANDBY_IDLE(Severity.NOTICE),
+        DETACHMENT_UNCONFIRMED(Severity.NOTICE),
+        SLOT_INVALIDATED(Severity.NOTICE),
+        COMPARISON_SUSPENDED(Severity.NOTICE),
+        OBSERVER_UNLISTED(Severity.NOTICE),
+        NODE_SUSPECT(Severity.NOTICE),
+        REPLICA_SUSPECT(Severity.NOTICE),
+        /** Stands for a code that only a later release knows. The finding has its name and its severity. */
+        UNKNOWN(Severity.WARNING);
 
         public final Severity severity;
-        public final String nextStep;
 
-        Code(Severity severity, String nextStep) {
+        Code(Severity severity) {
             this.severity = severity;
-            this.nextStep = nextStep;
+        }
+
+        /** Returns the codes that this build reports. */
+        public static List<Code> known() {
+            return Stream.of(values()).filter(code -> code != UNKNOWN).toList();
         }
 
         @Override
@@ -113,7 +130,12 @@ public record ClusterFinding(Code code, String node, String shard, String messag
         }
     }
 
-    /** The JSON form, for both the command and HTTP. */
+    /**
+     * The JSON form, for both the command and HTTP.
+     *
+     * @param nextStep the actions as one line for people
+     * @param steps the actions one by one, with command lines
+     */
     public record Json(
             String code,
             String severity,
@@ -121,22 +143,37 @@ public record ClusterFinding(Code code, String node, String shard, String messag
             @IfSet String shard,
             String message,
             String nextStep,
-            List<NextAction> actions) {}
+            List<NextAction> actions,
+            List<Advice.Step> steps) {}
 
-    public Json toJson() {
-        return new Json(code.toString(), code.severity.toString(), node, shard, message, code.nextStep, actions);
+    /** Returns this finding with a value in place of a placeholder of its actions. */
+    public ClusterFinding with(String placeholder, String value) {
+        return withActions(
+                actions.stream().map(action -> action.with(placeholder, value)).toList());
+    }
+
+    public ClusterFinding withActions(List<NextAction> others) {
+        return new ClusterFinding(code, node, shard, message, others, name, severity);
+    }
+
+    public Json toJson(Advice advice) {
+        return new Json(
+                name, severity.toString(), node, shard, message, Advice.summary(this), actions, advice.steps(this));
     }
 
     public ReportedFinding toReport() {
-        return new ReportedFinding(code.toString(), node, shard, message, actions);
+        return new ReportedFinding(name, node, shard, message, actions, severity.toString());
     }
 
-    /** Reads a node's report. A code that only a later release knows still degrades the cluster. */
+    /** Reads a node's report. Without a severity that this build knows, it takes that of the code. */
     static ClusterFinding from(ReportedFinding report) {
-        Code code = Stream.of(Code.values())
-                .filter(known -> known.toString().equals(report.code()))
-                .findFirst()
-                .orElse(Code.REPLICA_PROBLEM);
-        return new ClusterFinding(code, report.node(), report.shard(), report.message(), report.actions());
+        Code code = named(Code.values(), report.code()).orElse(Code.UNKNOWN);
+        Severity severity = named(Severity.values(), report.severity()).orElse(code.severity);
+        return new ClusterFinding(
+                code, report.node(), report.shard(), report.message(), report.actions(), report.code(), severity);
+    }
+
+    private static <T> Optional<T> named(T[] values, String name) {
+        return Stream.of(values).filter(value -> value.toString().equals(name)).findFirst();
     }
 }

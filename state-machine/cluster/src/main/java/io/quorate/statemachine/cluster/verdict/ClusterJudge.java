@@ -119,21 +119,11 @@ final class ClusterJudge {
         setAside.stream()
                 .filter(kept -> !awaitsRepair(kept.node(), kept.shard().name()))
                 .forEach(kept -> findings.add(new ClusterFinding(
-                        Code.REPLICA_SET_ASIDE,
-                        kept.node(),
-                        kept.shard().name(),
-                        SetAsideReplica.finding(List.of(kept)).orElseThrow(),
-                        List.of(
-                                NextAction.run("salvage", "read", kept.id(), "--save", "{file}"),
-                                NextAction.run(
-                                        "salvage",
-                                        "read",
-                                        kept.id(),
-                                        "--save",
-                                        "{file}",
-                                        "--data-directory",
-                                        "{directory}"),
-                                NextAction.giveUp("salvage", "discard", kept.id())))));
+                                Code.REPLICA_SET_ASIDE,
+                                kept.node(),
+                                kept.shard().name(),
+                                SetAsideReplica.finding(List.of(kept)).orElseThrow())
+                        .with("{id}", kept.id())));
         findMoves();
         replicas.keySet().forEach(shard -> rivalsOf(shard).ifPresent(text -> add(Code.TWO_SIDES, "", shard, text)));
         Set<String> names = new TreeSet<>(records.keySet());
@@ -150,7 +140,7 @@ final class ClusterJudge {
                 shards,
                 monitor,
                 findings.stream()
-                        .sorted(Comparator.comparing(ClusterFinding::code))
+                        .sorted(Comparator.comparing(ClusterFinding::severity).thenComparing(ClusterFinding::code))
                         .toList());
     }
 

@@ -49,12 +49,12 @@ public record ClusterStatus(
         return new ClusterJudge(census, census.nodes().stream().anyMatch(ClusterJudge::leadsMetadata)).judge();
     }
 
-    /** Returns the state by the findings of at least this severity. */
-    public State state(ClusterFinding.Severity least) {
+    /** Returns the state by the worst finding. A notice leaves the cluster healthy. */
+    public State state() {
         return findings.stream()
-                .map(finding -> finding.code().severity)
+                .map(ClusterFinding::severity)
                 .findFirst()
-                .filter(worst -> worst.compareTo(least) <= 0)
+                .filter(worst -> worst != ClusterFinding.Severity.NOTICE)
                 .map(worst -> worst == ClusterFinding.Severity.CRITICAL ? State.DOWN : State.DEGRADED)
                 .orElse(State.HEALTHY);
     }

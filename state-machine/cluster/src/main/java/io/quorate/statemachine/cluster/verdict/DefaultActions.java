@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.verdict;
 import static io.quorate.statemachine.cluster.status.NextAction.INSPECT;
 import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
 import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
+import static io.quorate.statemachine.cluster.status.NextAction.inspect;
 import static io.quorate.statemachine.cluster.status.NextAction.run;
 import static io.quorate.statemachine.cluster.status.NextAction.start;
 
@@ -12,16 +13,24 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The next steps that follow from a finding's code and subject alone. A finding that knows more names its own. */
+/**
+ * The usual steps of each code, which docs/MONITORING.md lists. A finding fills in the placeholders that it knows, and names its own steps
+ * where its case needs others.
+ */
 final class DefaultActions {
-    private static final NextAction RECOVER = giveUp("recover", "--lost", "{lost}");
+    private static final NextAction RECOVER = giveUp("recover", "--lost", "{lost}")
+            .explained("If a majority is permanently lost, continue with the survivors.");
+    private static final NextAction READ_LOG = inspect("Read the node's log, and check its disk and network.");
+    private static final NextAction NEW_PLACE = run("backup", "schedule", "{place}");
     private static final String ABORT = "--abort";
 
     private DefaultActions() {}
 
     /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
     static List<NextAction> ofUnnamedNode(Code code, String address) {
-        return code == Code.NODE_DOWN ? List.of(start(address)) : List.of(INSPECT);
+        return code == Code.NODE_DOWN
+                ? List.of(start(address))
+                : List.of(inspect("Check the address, and restart that node on its own data directory."));
     }
 
     /**
@@ -35,39 +44,195 @@ final class DefaultActions {
         }
         List<NextAction> all = new ArrayList<>(steps);
         if (repeat.get(0).equals("standby")) {
-            all.add(INSPECT);
+            all.add(inspect("If the first command had more options, repeat it with those. An abort may leave the shard"
+                    + " without its arbiter."));
         }
-        all.add(run(Stream.concat(repeat.stream(), Stream.of(ABORT)).toArray(String[]::new)));
+        all.add(run(Stream.concat(repeat.stream(), Stream.of(ABORT)).toArray(String[]::new))
+                .explained("If it cannot finish, undo it."));
         return all;
     }
 
     /** A recovery declares whole nodes lost, which also takes their other shards, so a rebuild of this one comes first. */
     static List<NextAction> ofDamagedShard(String shard) {
-        return List.of(WAIT, run("repair"), giveUp("salvage", "rebuild", shard), RECOVER);
+        return List.of(WAIT, run("repair"), rebuild(shard), RECOVER);
     }
 
+    private static NextAction rebuild(String shard) {
+        return giveUp("salvage", "rebuild", shard)
+                .explained("If too few replicas are intact for a repair, combine their intact entries.");
+    }
+
+    @SuppressWarnings("checkstyle:MethodLength") // One switch lets the compiler demand steps for every code.
     static List<NextAction> of(Code code, String node, String shard) {
         return switch (code) {
-            case NO_CLUSTER -> List.of(run("init"));
-            case METADATA_UNAVAILABLE -> List.of(WAIT, RECOVER);
-            case SHARD_DOWN -> List.of(WAIT, run("repair"), RECOVER);
-            case NODE_DOWN -> List.of(start(node), run("nodes", "replace", node, "{address}"));
-            case NODE_NOT_SERVING -> List.of(run("repair"), run("nodes", "replace", node, "{address}"));
-            case REPLICA_DAMAGED -> List.of(run("repair", shard), giveUp("salvage", "rebuild", shard), INSPECT);
+            case NO_CLUSTER -> List.of(run("init").explained("If the nodes are new, form a cluster."));
+            case METADATA_UNAVAILABLE ->
+                List.of(
+                        WAIT.explained("Check the addresses, start a majority of the voters of meta, and wait."),
+                        RECOVER);
+            case SHARD_DOWN ->
+                List.of(WAIT.explained("Start those of its nodes that are down, and wait."), run("repair"), RECOVER);
+            case PRIMARY_FENCED ->
+                List.of(
+                        WAIT,
+                        inspect("Let it reach its arbiter or its standby.", "standby", "arbiter", "status", shard));
+            case POSSIBLE_LOSS ->
+                List.of(giveUp("losses", "acknowledge", "{id}")
+                        .explained("Restore what is missing, and then accept the loss."));
+            case STRIPES_LOST ->
+                List.of(giveUp("raid", "delete", shard, "{name}")
+                        .explained("Unless you can bring back a disk with its chunks, delete the file."));
+            case NODE_DOWN ->
+                List.of(
+                        start(node),
+                        run("nodes", "replace", node, "{address}").explained("If it is permanently lost, replace it."));
+            case NODE_NOT_SERVING ->
+                List.of(
+                        run("repair")
+                                .explained(
+                                        "If the node's own data directory exists, restart it on that. Otherwise refill it."),
+                        run("nodes", "replace", node, "{address}"));
+            case NODE_MOVED -> List.of(WAIT, inspect("List the new address in 'seeds', and upgrade older nodes."));
+            case ACCESS_FILE_REJECTED -> List.of(inspect("Correct the file. The node's log names each mistake."));
+            case LOG_STALLED -> List.of(inspect("Repair what reads the node's log, or the disk of its log file."));
+            case AUDIT_RECORDS_LOST -> List.of(inspect("Repair the node's log, note the gap, and restart the node."));
+            case TWO_SIDES ->
+                List.of(
+                        WAIT,
+                        inspect(
+                                "Let the nodes reach each other, or stop the outdated side and keep its data directories."));
+            case STALE_STATE -> List.of(WAIT, inspect("Follow the message, and keep the node's data directory."));
+            case REPLICA_DAMAGED ->
+                List.of(run("repair", shard), rebuild(shard), inspect("Check the node's disk, and read its log."));
             // The command refuses to finish a wiped node's refill for one shard only.
-            case REPLICA_MISSING, REPLICA_DIVERGED -> List.of(WAIT, run("repair", "--node", node), INSPECT);
-            case SHARD_CREATING -> List.of(WAIT, giveUp("shards", "remove", shard));
+            case REPLICA_MISSING -> List.of(WAIT, run("repair", "--node", node), READ_LOG);
+            case REPLICA_DIVERGED ->
+                List.of(
+                        WAIT,
+                        run("repair", "--node", node),
+                        inspect("Find the replica that differs, and rebuild that one.", "verify", shard));
+            case REPLICA_SET_ASIDE ->
+                List.of(
+                        run("salvage", "read", "{id}", "--save", "{file}").explained("Save its writes."),
+                        run("salvage", "read", "{id}", "--save", "{file}", "--data-directory", "{directory}")
+                                .explained("If that fails, read them on the node's machine."),
+                        giveUp("salvage", "discard", "{id}")
+                                .explained("Write again what the shard lacks, and then delete the replica."));
+            case REPLICA_UNOPENED -> List.of(inspect("Remove the cause on that node."));
+            case REPLICA_PROBLEM, REPLICA_SUSPECT, NODE_SUSPECT -> List.of(WAIT, READ_LOG);
+            case REPLICA_BEHIND -> List.of(WAIT.explained("Let it catch up before you stop another node."));
+            case VOTERS_MISSING ->
+                List.of(
+                        WAIT,
+                        run("repair"),
+                        run("peers", "add", shard, "{address}").explained("Add a voter on another node."));
+            case STRIPES_DEGRADED -> ofDegradedStripes(shard);
+            case CHECKPOINT_FAILING ->
+                List.of(
+                        run("snapshot", "take", shard).explained("Remove the cause, and then take a checkpoint."),
+                        inspect("Read the node's log, and check its disk."));
+            case IDEMPOTENCY_KEYS_FULL ->
+                List.of(WAIT, inspect("Send fewer keys. If the shard is below feature level 10, upgrade it."));
+            case MERGE_FAILING ->
+                List.of(inspect("Repair the function, or resolve the keys in conflict.", "conflicts", "list", shard));
+            case STORE_STALLED ->
+                List.of(
+                        WAIT,
+                        inspect(
+                                "Raise 'backgroundThreads' if the node has idle processors. Otherwise write less, or use a faster disk."));
+            case THREAD_BLOCKED ->
+                List.of(WAIT, inspect("Repair the code or the device that the message names, or restart the node."));
+            case LOG_RETAINED ->
+                List.of(WAIT, inspect("Bring back or remove the reader or voter that the message names."));
+            case STANDBY_STOPPED ->
+                List.of(WAIT, inspect("Find out why the standby receives nothing.", "standby", "list", shard));
+            case ARCHIVE_STOPPED ->
+                List.of(WAIT, inspect("Repair the archive's storage or slot, or start it again at the primary."));
+            case BACKUP_FAILING ->
+                List.of(WAIT, inspect("Repair the place."), NEW_PLACE.explained("If you cannot, move the schedule."));
+            case BACKUP_DAMAGED ->
+                List.of(
+                        WAIT,
+                        inspect("Check the storage."),
+                        giveUp("backup", "delete", "{place}", "--number", "{numbers}", "--by-cluster")
+                                .explained("Delete the damaged backups that are not a last copy."));
+            case BACKUP_UNSCHEDULED ->
+                List.of(
+                        NEW_PLACE.explained("Schedule backups to a new place."),
+                        run("backup", "schedule", "--remove").explained("If this cluster needs no backups, say so."));
+            case BACKUP_OVERDUE ->
+                List.of(WAIT, inspect("Remove the cause that the schedule shows.", "backup", "schedule"));
             case ARBITER_PROBLEM ->
                 List.of(
                         WAIT,
                         run("standby", "arbiter", "set", shard, "{address}", "--server", "{primary}"),
-                        INSPECT,
-                        run("standby", "arbiter", "remove", shard));
-            case OBSERVER_UNLISTED -> List.of(WAIT, INSPECT, run("peers", "remove", shard, node));
-            case REPLICA_BEHIND, SHARD_AT_RISK -> List.of(WAIT);
-            case ACCESS_FILE_REJECTED, LOG_STALLED, AUDIT_RECORDS_LOST, REPLICA_UNOPENED, COMPARISON_SUSPENDED ->
-                List.of(INSPECT);
-            default -> List.of(WAIT, INSPECT);
+                        inspect("Remove the cause.", "standby", "arbiter", "status", shard),
+                        run("standby", "arbiter", "remove", shard)
+                                .explained("If you cannot, do without automatic promotion."));
+            case TIMELINES_LOW -> List.of(inspect("Copy the shard's data to a new shard."));
+            case RESTORE_FENCED ->
+                List.of(
+                        WAIT,
+                        giveUp("standby", "promote", shard)
+                                .explained(
+                                        "If the other side takes writes, remove this shard instead. If that side is gone, or is"
+                                                + " to be replaced, promote this one."));
+            case INIT_UNFINISHED ->
+                List.of(
+                        WAIT,
+                        run("init", "--voters", "{voters}", "--server", "{nodes}")
+                                .explained("If the command has ended, repeat it."));
+            case HANDOVER_UNFINISHED ->
+                List.of(WAIT, inspect("Repeat the split or the switchover, or add --abort to it."));
+            case REJOIN_UNFINISHED -> List.of(WAIT, run("standby", "rejoin", shard, "--save", "{file}"));
+            case OPERATION_RUNNING ->
+                List.of(
+                        WAIT,
+                        inspect("Look at its progress.", "operations", "show", "{id}"),
+                        run("operations", "abort", "{id}").explained("If it cannot finish, abort it."));
+            case SHARD_CREATING ->
+                List.of(
+                        WAIT.explained("Start those of its nodes that are down, and wait."),
+                        giveUp("shards", "remove", shard).explained("If it cannot be created, remove it."));
+            case SHARD_AT_RISK -> List.of(WAIT.explained("Stop no other node until its replicas are repaired."));
+            case NO_ROOM_FOR_COPY ->
+                List.of(
+                        inspect("Free space, or enlarge the disk."),
+                        run("peers", "add", shard, "{address}", "--role", "{role}")
+                                .explained("If you cannot, move the replica to another node."),
+                        run("peers", "remove", shard, node));
+            case BACKUP_RETAINED ->
+                List.of(inspect(
+                        "Restore what you need from those backups, and then delete them. If the place refuses deletions,"
+                                + " allow them."));
+            case IDEMPOTENCY_KEYS_EVICTED ->
+                List.of(WAIT, inspect("Retry sooner than that, send fewer keys, or split the shard."));
+            case TIME_AHEAD -> List.of(inspect("Correct the nodes' clocks. The shard's time never goes back."));
+            case STANDBY_IDLE -> List.of(inspect("Attach it to the new primary, or promote or remove it."));
+            case DETACHMENT_UNCONFIRMED ->
+                List.of(WAIT, inspect("Let the two clusters reach each other, or keep the standby off."));
+            case SLOT_INVALIDATED ->
+                List.of(run("slots", "drop", shard, "{slot}")
+                        .explained("Drop the slot, and then start its reader from a copy of the state."));
+            case COMPARISON_SUSPENDED ->
+                List.of(inspect(
+                        "Give the state a read view, or compare the replicas at a quiet time.", "verify", shard));
+            case OBSERVER_UNLISTED ->
+                List.of(
+                        WAIT,
+                        inspect("To keep the observer, repeat its addition."),
+                        run("peers", "remove", shard, node).explained("Otherwise remove it."));
+            case UNKNOWN -> List.of(INSPECT);
         };
+    }
+
+    private static List<NextAction> ofDegradedStripes(String shard) {
+        NextAction move = run("raid", "rebuild", shard, "--without", "{nodes}");
+        return List.of(
+                WAIT.explained("Start the nodes that are down, and wait."),
+                run("repair", shard),
+                move.explained("Move the chunks to other nodes."),
+                run("nodes", "add", "{address}").explained("If there are too few nodes, add one."),
+                move);
     }
 }

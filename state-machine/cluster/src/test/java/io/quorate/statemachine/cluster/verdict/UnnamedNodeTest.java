@@ -26,7 +26,9 @@ class UnnamedNodeTest {
 
     @Test
     void aNodeOfAnotherClusterIsToBeInspected() {
-        assertThat(actionsOn(Optional.of(new ClusterId(new UUID(2, 2))))).containsExactly(NextAction.INSPECT);
+        assertThat(actionsOn(Optional.of(new ClusterId(new UUID(2, 2)))))
+                .extracting(NextAction::kind)
+                .containsExactly(NextAction.Kind.INSPECT);
     }
 
     private static List<NextAction> actionsOn(Optional<ClusterId> cluster) {

@@ -17,6 +17,7 @@ import io.quorate.statemachine.cluster.status.ReportedFinding;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.status.TransferStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.EarlierCallers;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
@@ -79,13 +80,13 @@ final class StatusOperation {
     }
 
     private List<ReportedFinding> findings(StatusRequest request) {
-        Stream<ClusterFinding> room = node
-                .host()
-                .filter(host -> request.knowsRoom())
-                .flatMap(host -> RoomFindings.of(node.identity().node(), host))
-                .stream();
+        Stream<ClusterFinding> room =
+                node.host().flatMap(host -> RoomFindings.of(node.identity().node(), host)).stream();
+
         return Stream.concat(sources.stream().flatMap(source -> source.get().stream()), room)
-                .map(ClusterFinding::toReport)
+                .flatMap(finding -> request.readsSeverity()
+                        ? Stream.of(finding.toReport())
+                        : EarlierCallers.report(finding).stream())
                 .toList();
     }
 

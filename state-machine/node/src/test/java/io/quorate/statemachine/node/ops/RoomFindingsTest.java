@@ -52,10 +52,10 @@ class RoomFindingsTest {
     @Test
     void onlyACallerOfThisReleaseAsksForTheNotice() {
         assertThat(AdminJson.read(AdminJson.write(Map.of()), StatusRequest.class)
-                        .knowsRoom())
+                        .readsSeverity())
                 .isFalse();
         assertThat(AdminJson.read(AdminJson.write(StatusRequest.ALL), StatusRequest.class)
-                        .knowsRoom())
+                        .readsSeverity())
                 .isTrue();
     }
 }

@@ -1,0 +1,151 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
+import io.quorate.statemachine.cluster.status.NextAction;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/**
+ * Words the actions of a finding for people. The status command, the page, the debug bundle and the manual all take their advice from here.
+ * Pure.
+ *
+ * @param servers the nodes that the commands ask; empty to leave that to the command's default
+ * @param credentials options that every command takes, such as those for TLS
+ */
+public record Advice(List<String> servers, List<String> credentials) {
+    /** Words commands without options for the connection. */
+    public static final Advice UNADDRESSED = new Advice(List.of(), List.of());
+
+    private static final int MAX_SERVERS = 3;
+    private static final String SERVER = "--server";
+    private static final Map<String, String> PLACEHOLDERS = Map.of(
+            "{file}",
+            "a new file",
+            "{omitted}",
+            "the value that 'quorate status' prints",
+            "{directory}",
+            "the node's data directory",
+            "{lost}",
+            "the names of the lost nodes, separated by commas",
+            "{place}",
+            "a new directory or s3:// location",
+            "{primary}",
+            "the HOST:PORT of a node in the primary's cluster",
+            "{standby}",
+            "the HOST:PORT of a node in the standby's cluster");
+
+    /**
+     * One action in words.
+     *
+     * @param text whole sentences; empty if the command needs no explanation
+     * @param commandLine a line for a shell; empty if the step has no command
+     * @param placeholders a sentence that says what to put in place of the words in braces; empty if there are none
+     */
+    public record Step(
+            @IfSet String text,
+            @IfSet String commandLine,
+            @IfSet String placeholders,
+            boolean givesUpData) {}
+
+    public Advice {
+        servers = List.copyOf(servers);
+        credentials = List.copyOf(credentials);
+    }
+
+    /** Aims the commands at some of the nodes that answer. */
+    public static Advice forNodesOf(ClusterStatus status) {
+        return new Advice(
+                status.nodes().stream()
+                        .filter(node -> node.failure().isEmpty())
+                        .map(ClusterStatus.Node::address)
+                        .limit(MAX_SERVERS)
+                        .toList(),
+                List.of());
+    }
+
+    /** Returns one step for each action. */
+    public List<Step> steps(ClusterFinding finding) {
+        return finding.actions().stream()
+                .map(action -> action.equals(NextAction.INSPECT) ? usualInspection(finding) : action)
+                .map(action -> new Step(
+                        textOf(action),
+                        commandLine(action.command()),
+                        placeholders(action.command()),
+                        action.givesUpData()))
+                .toList();
+    }
+
+    /** Returns all steps as one line, without options for the connection. */
+    public static String summary(ClusterFinding finding) {
+        return UNADDRESSED.steps(finding).stream().map(Advice::sentenceOf).collect(Collectors.joining(" "));
+    }
+
+    private static String sentenceOf(Step step) {
+        if (step.commandLine().isEmpty()) {
+            return step.text() + (step.givesUpData() ? " This may give up data." : "");
+        }
+        return (step.text().isEmpty() ? "Run" : step.text().replaceFirst("\\.$", ":")) + " `" + step.commandLine() + "`"
+                + (step.givesUpData() ? " (may give up data)." : ".");
+    }
+
+    /** A node of release 0.5 or earlier does not say what to inspect. */
+    private static NextAction usualInspection(ClusterFinding finding) {
+        return DefaultActions.of(finding.code(), finding.node(), finding.shard()).stream()
+                .filter(usual -> usual.kind() == NextAction.Kind.INSPECT)
+                .findFirst()
+                .orElse(NextAction.INSPECT);
+    }
+
+    private static String textOf(NextAction action) {
+        if (!action.text().isEmpty()) {
+            return action.text();
+        }
+        return switch (action.kind()) {
+            case WAIT -> "Wait a minute.";
+            case START_NODE -> "Start the node " + action.node() + ".";
+            case COMMAND -> "";
+            case INSPECT -> "Read the message and the node's log.";
+        };
+    }
+
+    private String commandLine(List<String> command) {
+        if (command.isEmpty()) {
+            return "";
+        }
+        // The words after "--" are no options, so the connection goes before it.
+        int end = command.contains("--") ? command.indexOf("--") : command.size();
+        List<String> words = new ArrayList<>(command.subList(0, end));
+        if (!servers.isEmpty() && !words.contains(SERVER)) {
+            words.addAll(List.of(SERVER, String.join(",", servers)));
+        }
+        words.addAll(credentials);
+        words.addAll(command.subList(end, command.size()));
+        return "quorate " + words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
+    }
+
+    private static String placeholders(List<String> command) {
+        String all = command.stream()
+                .takeWhile(word -> !word.equals("--"))
+                .filter(ShellWord::isPlaceholder)
+                .distinct()
+                .map(word -> word + " with " + meaningOf(word, command))
+                .collect(Collectors.joining(", and "));
+        return all.isEmpty() ? "" : "Replace " + all + ".";
+    }
+
+    private static String meaningOf(String placeholder, List<String> command) {
+        if (!placeholder.equals("{address}")) {
+            return PLACEHOLDERS.getOrDefault(placeholder, "your own value");
+        }
+        if (command.get(0).equals("standby")) {
+            return command.get(1).equals("arbiter")
+                    ? "the HOST:PORT of a node in the arbiter's cluster"
+                    : PLACEHOLDERS.get("{standby}");
+        }
+        return command.get(0).equals("peers")
+                ? "the HOST:PORT of a node that lacks the shard"
+                : "the HOST:PORT of a new, running node";
+    }
+}
