@@ -21,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,7 +66,7 @@ final class ScheduleCopies {
     /** Serves {@link ScheduleOps#KEEP}. */
     synchronized ScheduleDeclaration keep(ScheduleDeclaration offered) {
         ScheduleDeclaration own = read(file, node.cluster());
-        if (own.millis() > offered.millis() || own.equals(offered)) {
+        if (ScheduleDeclaration.ORDER.compare(own, offered) > 0 || own.equals(offered)) {
             return own;
         }
         try {
@@ -85,6 +84,7 @@ final class ScheduleCopies {
         try {
             Stored stored = AdminJson.read(new ObjectMapper().readTree(Files.readAllBytes(file)), Stored.class);
             stored.declaration().wanted().ifPresent(ScheduleOps.Wanted::schedule);
+            stored.declaration().lapsed().ifPresent(ScheduleOps.Wanted::schedule);
             return stored.version() == VERSION && stored.cluster().equals(cluster) ? stored.declaration() : NEVER;
         } catch (NoSuchFileException e) {
             return NEVER;
@@ -108,7 +108,7 @@ final class ScheduleCopies {
         }
         MetadataShard metadata = led.get();
         answers.values().stream()
-                .max(Comparator.comparingLong(ScheduleDeclaration::millis))
+                .max(ScheduleDeclaration.ORDER)
                 .filter(latest -> latest.millis() > declared.millis())
                 .ifPresent(latest -> {
                     log.info(

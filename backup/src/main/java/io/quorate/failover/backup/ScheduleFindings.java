@@ -86,7 +86,7 @@ final class ScheduleFindings {
     private static ClusterFinding unscheduled(ScheduleOps.Wanted wanted) {
         return finding(
                 Code.BACKUP_UNSCHEDULED,
-                "this cluster has no backup schedule, but was restored from one that had a schedule to "
+                "this cluster has no backup schedule, but its shards were restored or promoted from one that had a schedule to "
                         + wanted.marker().place(),
                 NextAction.run("backup", "schedule", "{place}"),
                 NextAction.run("backup", "schedule", "--remove"));

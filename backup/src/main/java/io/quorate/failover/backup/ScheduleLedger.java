@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param declaredMillis that of the latest {@link ScheduleDeclaration}
  * @param series that of the next backup
  * @param commits how many the latest settings of the schedule were allowed, the most recently used last
- * @param lapsed the schedule of the cluster whose backup was restored here, until this one gets its own
+ * @param lapsed the schedule of a cluster whose shards were restored or promoted here, until this one gets its own
  */
 public record ScheduleLedger(
         long declaredMillis,

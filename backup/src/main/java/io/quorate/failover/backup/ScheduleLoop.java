@@ -56,6 +56,7 @@ final class ScheduleLoop {
     private final Periods periods;
     private final NodePlaces places;
     private final ScheduleCopies copies;
+    private final InheritedSchedules inherited;
     private final Consumer<List<KeptBackup>> listener;
     /** Cancelled jobs that have not ended, by place. One that hangs holds up only its own place. */
     private final Map<String, Job> cancelled = new ConcurrentHashMap<>();
@@ -73,7 +74,13 @@ final class ScheduleLoop {
     private record Position(Generation generation, long lsn, boolean leads) {}
 
     /** @param listener hears each change of {@link #backups} */
-    ScheduleLoop(ModuleContext node, NodePlaces places, ScheduleCopies copies, Consumer<List<KeptBackup>> listener) {
+    ScheduleLoop(
+            ModuleContext node,
+            NodePlaces places,
+            ScheduleCopies copies,
+            InheritedSchedules inherited,
+            Consumer<List<KeptBackup>> listener) {
+        this.inherited = inherited;
         this.listener = listener;
         this.node = node;
         this.periods = node.shards().periods();
@@ -107,7 +114,9 @@ final class ScheduleLoop {
     void tick() {
         try {
             Optional<MetadataShard> led = node.ledMetadata();
+            led.ifPresent(inherited::takeOver);
             refresh(led);
+            led.ifPresent(metadata -> inherited.declare(known));
             running.ifPresent(job -> follow(job, led));
             cancelled.values().removeIf(job -> !job.thread().isAlive());
             copies.spread(led, known);

@@ -64,7 +64,9 @@ final class ScheduleModule implements NodeModule {
             return EMPTY;
         });
         node.serve(ScheduleOps.SET, wanted -> set(node.requireLedMetadata(), places, wanted));
+        InheritedSchedules inherited = new InheritedSchedules(node);
         node.serve(ScheduleOps.REMOVE, request -> {
+            inherited.takeOver(node.requireLedMetadata()); // The removal also settles a promotion of a moment ago.
             ScheduleDocuments.change(
                     node.requireLedMetadata(), state -> state.declare(Optional.empty(), System.currentTimeMillis()));
             return EMPTY;
@@ -78,7 +80,7 @@ final class ScheduleModule implements NodeModule {
         ScheduleCopies copies = new ScheduleCopies(node);
         node.serve(ScheduleOps.KEEP, offered -> copies.keep(checked(offered)));
         node.addFindingsToStatus(this::findings);
-        ScheduleLoop started = new ScheduleLoop(node, places, copies, found -> listener.accept(found));
+        ScheduleLoop started = new ScheduleLoop(node, places, copies, inherited, found -> listener.accept(found));
         loop = Optional.of(started);
         ticks = Optional.of(PeriodicWork.handOff(
                 node.shards().executors().scheduler(),
@@ -111,6 +113,7 @@ final class ScheduleModule implements NodeModule {
     private static ScheduleDeclaration checked(ScheduleDeclaration declaration) {
         try {
             declaration.wanted().ifPresent(ScheduleOps.Wanted::schedule);
+            declaration.lapsed().ifPresent(ScheduleOps.Wanted::schedule);
             return declaration;
         } catch (IllegalArgumentException e) {
             throw new AdminException(AdminError.INVALID, e.getMessage(), e);

@@ -22,7 +22,7 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
         Optional<ScheduleOps.Wanted> wanted = schedule.map(StoredSchedule::wanted);
         return wanted.isEmpty() && ledger.declaredMillis() == 0
                 ? Optional.empty()
-                : Optional.of(new ScheduleDeclaration(declaredMillis(), wanted));
+                : Optional.of(new ScheduleDeclaration(declaredMillis(), wanted, lapsed()));
     }
 
     /** Release 0.4 sets a schedule without the ledger. */
@@ -58,22 +58,25 @@ record ScheduleState(Optional<StoredSchedule> schedule, ScheduleLedger ledger) {
                         other.millis(),
                         ledger.series(),
                         ledger.commits(),
-                        Optional.empty(),
+                        other.lapsed(),
                         samePlace ? ledger.place().confirmed() : PlaceReport.NONE));
     }
 
     /** The backup of another cluster with this schedule was restored. What the operator has said here since then stands. */
     ScheduleState lapse(ScheduleDeclaration original) {
-        return schedule.isPresent() || original.millis() <= declaredMillis()
+        return schedule.isPresent()
                 ? this
-                : new ScheduleState(
-                        schedule,
-                        new ScheduleLedger(
-                                ledger.declaredMillis(),
-                                ledger.series(),
-                                ledger.commits(),
-                                original.wanted(),
-                                ledger.place()));
+                : adopt(new ScheduleDeclaration(original.millis(), Optional.empty(), original.wanted()));
+    }
+
+    /** A shard of a cluster with this schedule was promoted here. What the operator has said before that does not settle it. */
+    ScheduleState inherit(ScheduleOps.Wanted original, long nowMillis) {
+        return lapse(new ScheduleDeclaration(Math.max(declaredMillis() + 1, nowMillis), Optional.of(original)));
+    }
+
+    /** Returns the schedule that the cluster has, or should have. */
+    Optional<ScheduleOps.Wanted> expected() {
+        return schedule.map(StoredSchedule::wanted).or(this::lapsed);
     }
 
     /**

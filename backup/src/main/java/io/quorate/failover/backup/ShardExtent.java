@@ -135,7 +135,9 @@ record ShardExtent(
                                     .isEmpty())
                             .isPresent();
         }
-        return group.equals(later.group)
+        // Each generation of a gossip shard writes under origins of its own, so another group has these only from a
+        // restore.
+        return next.history().isEmpty()
                 && own.atMost().entrySet().stream()
                         .allMatch(write -> next.atLeast().getOrDefault(write.getKey(), 0L) >= write.getValue());
     }

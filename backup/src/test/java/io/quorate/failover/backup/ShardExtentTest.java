@@ -97,6 +97,30 @@ class ShardExtentTest {
     }
 
     @Test
+    void aRestoredGossipShardCoversItsBackupAndANewOneOfThatNameDoesNot() {
+        ShardExtent saved = gossip(Map.of("a", 2L), Map.of("a", 2L));
+
+        assertThat(covers(
+                        saved,
+                        shard(
+                                "s",
+                                OTHER,
+                                gossip(Map.of("a", 2L, "b", 1L), Map.of()).position())))
+                .isTrue();
+        assertThat(covers(
+                        saved,
+                        shard(
+                                "s",
+                                OTHER,
+                                gossip(Map.of("a", 1L, "b", 9L), Map.of()).position())))
+                .isFalse();
+        assertThat(covers(
+                        saved,
+                        shard("s", OTHER, gossip(Map.of("b", 9L), Map.of()).position())))
+                .isFalse();
+    }
+
+    @Test
     void withoutAPositionOnlyTheSameGroupCovers() {
         ShardExtent old = shard("s", GROUP, Optional.empty());
 

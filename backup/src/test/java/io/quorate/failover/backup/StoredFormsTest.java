@@ -79,6 +79,13 @@ class StoredFormsTest {
     }
 
     @Test
+    void aCopyOfALapsedScheduleStays() throws IOException {
+        assertStoredAs(new ScheduleDeclaration(5, Optional.empty(), Optional.of(WANTED)), """
+                {"millis":5,"lapsed":{"marker":{"id":"00000000-0000-0001-0000-000000000002","place":"/b"},
+                "everyMillis":1000,"keep":24}}""");
+    }
+
+    @Test
     void theLostFilesStay() throws IOException {
         assertStoredAs(
                 new LossOps.Losses(List.of(new PossibleLoss("a", ORDERS, Optional.empty(), Optional.of("f"), "", 5))),

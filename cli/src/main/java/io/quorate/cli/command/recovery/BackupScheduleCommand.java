@@ -12,8 +12,10 @@ import io.quorate.failover.backup.BackupSchedule;
 import io.quorate.failover.backup.BackupScheduleAdmin;
 import io.quorate.failover.backup.ScheduleStatus;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminJson.OrNull;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -98,24 +100,39 @@ final class BackupScheduleCommand implements Callable<Integer> {
         }
     }
 
-    record Answer(@OrNull Optional<Shown> schedule) {}
+    record Answer(@OrNull Optional<Shown> schedule, @IfSet List<String> warnings) {}
 
     @Override
     public Integer call() {
         Optional<String> wanted = wanted().map(BackupSchedule::place);
+        List<String> warnings = new ArrayList<>();
         Optional<Shown> shown = cluster.admin(output::progress, admin -> {
                     BackupScheduleAdmin schedules = BackupScheduleAdmin.of(admin);
                     if (remove) {
+                        schedules
+                                .status()
+                                .map(BackupScheduleCommand::describeEnd)
+                                .ifPresent(warnings::add);
                         schedules.remove();
                         return Optional.<ScheduleStatus>empty();
                     }
                     return wanted.map(named -> set(schedules, named)).or(schedules::status);
                 })
                 .map(Shown::of);
+        warnings.forEach(warning -> output.note("warning: " + Failures.plain(warning)));
         output.print(
-                AdminJson.write(new Answer(shown)),
+                AdminJson.write(new Answer(shown, warnings)),
                 shown.map(Shown::text).orElse("the cluster has no backup schedule"));
         return ExitCode.OK.status();
+    }
+
+    private static String describeEnd(ScheduleStatus ended) {
+        String place = ended.schedule().place();
+        return ended.lastComplete()
+                        .map(time -> "the last complete backup in " + place + " is of " + BackupCommand.time(time)
+                                + ", and later writes are in no backup")
+                        .orElse("the schedule has made no complete backup in " + place)
+                + "; 'quorate backup create' adds one";
     }
 
     /** Only an explicit --keep deletes backups. In a script, that stands for the consent. */

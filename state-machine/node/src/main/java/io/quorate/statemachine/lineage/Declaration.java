@@ -16,7 +16,7 @@ public record Declaration(Side side, Item item, String subject, long stamp, long
     public enum Item {
         /** The number of a primary's voters. */
         VOTERS,
-        /** 1 if a primary has striped files. */
+        /** 1 if a primary has striped files. With a subject, see {@link ScheduleInheritance}; likewise for {@link #REPORTED}. */
         FILES,
         /** The number of a shard's possible losses that no operator has acknowledged. */
         LOSSES,

@@ -126,6 +126,10 @@ public final class LineageKeeper implements AutoCloseable {
         return new LineageAdoption(cluster, store, local, partners, spread);
     }
 
+    public FamilySchedules schedules() {
+        return new FamilySchedules(store, local);
+    }
+
     private void refresh() {
         local.recordAll();
         store.flush();
@@ -230,9 +234,11 @@ public final class LineageKeeper implements AutoCloseable {
             return List.of();
         }
         recordLosses(replica);
+        Optional<String> schedule = schedules().noteOn(key.get()); // The metadata leader takes it over once it hears.
         exchange(key.get(), false);
         List<String> notes = new ArrayList<>(new Declarations(LocalFamilies.memberOf(replica), store.get(key.get()))
                 .notCarriedOver(DeclaredVoters.among(replica.status().peers()), LocalFamilies.receiversOf(replica)));
+        schedule.ifPresent(notes::add);
         promotedNeighborOf(replica)
                 .ifPresent(other ->
                         notes.add("shard " + other + " was promoted in place of the same primary, and is not fenced"));
@@ -343,7 +349,13 @@ public final class LineageKeeper implements AutoCloseable {
 
     /** Returns the findings of the families of this node's shards. */
     public List<ClusterFinding> findings() {
-        return reports.findings();
+        List<ClusterFinding> findings = new ArrayList<>(reports.findings());
+        if (host.find(ShardId.METADATA)
+                .filter(replica -> replica.status().leads())
+                .isPresent()) {
+            findings.addAll(schedules().findings());
+        }
+        return findings;
     }
 
     /** Returns the other standby in this cluster that has taken the place of a standby's primary. */

@@ -7,6 +7,8 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.lineage.FamilySchedules;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
@@ -163,6 +165,11 @@ public final class ModuleHost {
         @Override
         public Settings settings() {
             return settings;
+        }
+
+        @Override
+        public Optional<FamilySchedules> familySchedules() {
+            return node.lineage().map(LineageKeeper::schedules);
         }
 
         @Override

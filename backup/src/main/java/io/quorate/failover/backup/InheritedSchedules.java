@@ -1,0 +1,44 @@
+package io.quorate.failover.backup;
+
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.lineage.FamilySchedules.Schedule;
+import io.quorate.statemachine.node.ops.ModuleContext;
+import java.util.UUID;
+
+/** Exchanges schedules with the clusters of the shards' standbys and former primaries, on the metadata leader. Thread-safe and blocking. */
+final class InheritedSchedules {
+    private static final UUID NO_MARKER = new UUID(0, 0);
+
+    private final ModuleContext node;
+
+    InheritedSchedules(ModuleContext node) {
+        this.node = node;
+    }
+
+    void declare(ScheduleState state) {
+        node.familySchedules()
+                .ifPresent(families -> families.declare(state.expected()
+                        .map(wanted -> new Schedule(wanted.marker().place(), wanted.everyMillis(), wanted.keep()))));
+    }
+
+    /** Records the schedules that promotions have left behind. A place belongs to its cluster, so none of them can continue here. */
+    synchronized void takeOver(MetadataShard metadata) {
+        node.familySchedules()
+                .ifPresent(families -> families.handOver(left -> ScheduleDocuments.change(
+                        metadata, state -> state.inherit(wantedOf(left), System.currentTimeMillis()))));
+    }
+
+    /** Values that this build cannot use give way to the defaults, because the finding matters more than they do. */
+    static ScheduleOps.Wanted wantedOf(Schedule declared) {
+        ScheduleOps.Marker marker =
+                new ScheduleOps.Marker(NO_MARKER, declared.place().isBlank() ? "an unknown place" : declared.place());
+        try {
+            ScheduleOps.Wanted wanted =
+                    new ScheduleOps.Wanted(marker, declared.everyMillis(), Math.toIntExact(declared.keep()));
+            wanted.schedule();
+            return wanted;
+        } catch (IllegalArgumentException | ArithmeticException e) {
+            return new ScheduleOps.Wanted(marker, BackupSchedule.DEFAULT_EVERY.toMillis(), BackupSchedule.DEFAULT_KEEP);
+        }
+    }
+}
