@@ -29,6 +29,7 @@ import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
 import io.quorate.statemachine.node.ops.LineageOperations;
+import io.quorate.statemachine.node.ops.NoteBoard;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.service.AdminException;
@@ -62,6 +63,7 @@ class AdminWireTest {
             RepairOps.class,
             LossOps.class,
             ScrubOps.class,
+            NoteBoard.class,
             LogOps.class,
             BackupOps.class,
             ScheduleOps.class,

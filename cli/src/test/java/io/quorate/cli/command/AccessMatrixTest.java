@@ -101,7 +101,7 @@ class AccessMatrixTest {
             handOver.plan handOver.swap handOver.state handOver.demote handOver.inherit handOver.keys handOver.trims
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
-            repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear
+            repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear notes.list
             operations.submit operations.join operations.abort operations.claim operations.report operations.heartbeat
             rejoin.plan rejoin.begin rejoin.end archive.ended archive.findEnded scrub.note salvage.copy nodes.formed nodes.markFormed
             recovery.inventory recovery.declare recovery.seal recovery.setAside recovery.begin recovery.adopt recovery.remove

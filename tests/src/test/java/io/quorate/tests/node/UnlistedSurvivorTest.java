@@ -13,8 +13,10 @@ import io.quorate.failover.recovery.plan.ShardRecovery.Treatment;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.recovery.RecoveryIntent;
 import io.quorate.statemachine.cluster.recovery.RecoveryProtocol;
@@ -25,6 +27,8 @@ import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ops.NoteBoard;
+import io.quorate.statemachine.node.ops.ProtectionLapses.EndedArchive;
 import io.quorate.statemachine.shard.apply.SkipMark;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
@@ -35,6 +39,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -42,6 +47,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -172,6 +178,7 @@ class UnlistedSurvivorTest {
         ShardHost seed = cluster.host("n3").shards();
         await(() -> seed.addresses().peers().size() == 3
                 && seed.authority().membersOf(gone).peers().size() == 1);
+        leaveNotesForTheSurvivors(raft);
         cluster.stop("n1");
 
         RecoveryResult result = recoverFrom("n3", "n1", step -> {
@@ -185,6 +192,7 @@ class UnlistedSurvivorTest {
                 .extracting(ShardRecovery::name)
                 .containsExactly(gone);
         try (ClusterAdmin admin = cluster.nodes.admin()) {
+            await(() -> openNotes(admin).equals(List.of("loss/open", "ended-archive/raft")));
             admin.removeShard(gone);
             admin.createShard(gone, KvApplication.NAME, List.of(), 2, LossScenario.PAXOS);
             kept.forEach(shard -> admin.addPeer(shard, cluster.nodes.address("n3"), true));
@@ -197,6 +205,34 @@ class UnlistedSurvivorTest {
                     .get(Bytes.utf8("k0"))
                     .isPresent());
         }
+    }
+
+    /** A command stores the notes, so the survivors have them only as copies. */
+    private void leaveNotesForTheSurvivors(ShardId shard) {
+        ClusterCalls calls = NodeModules.calls(cluster.admin);
+        for (String id : List.of("open", "acknowledged")) {
+            calls.onMetadata(
+                    LossOps.RECORD, new PossibleLoss(id, shard, Optional.empty(), Optional.empty(), "a test", 5));
+        }
+        new EndedArchive(shard.value(), "/archives/raft").send(calls);
+        awaitOutboxes(text -> text.contains("loss/acknowledged") && text.contains("ended-archive/raft"));
+        calls.onMetadata(LossOps.CLEAR, new LossOps.Id("acknowledged"));
+        assertThat(calls.onMetadata(NoteBoard.READ, AdminOperation.EMPTY).settled())
+                .hasSize(1);
+        awaitOutboxes(text -> !text.contains("loss/acknowledged"));
+    }
+
+    private void awaitOutboxes(Predicate<String> condition) {
+        for (String node : List.of("n2", "n3")) {
+            Path file = directory.resolve(node).resolve("OUTBOX");
+            await(() -> Files.exists(file) && condition.test(Files.readString(file)));
+        }
+    }
+
+    private static List<String> openNotes(ClusterAdmin admin) {
+        return NodeModules.calls(admin).onMetadata(NoteBoard.READ, AdminOperation.EMPTY).open().stream()
+                .map(NoteBoard.Note::key)
+                .toList();
     }
 
     private static void assertUnfinished(ShardHost host) {

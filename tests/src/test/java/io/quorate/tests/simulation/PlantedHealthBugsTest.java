@@ -22,8 +22,13 @@ class PlantedHealthBugsTest {
             stripe.ChunkHealth # && removed.test(node) # && false # stripe.ChunkHealthTest # aRemovedNodeCannotReturnWithItsChunks
             node.ops.ReceiverHealth # now.problem().isPresent() # now.failures() > 0 # node.ops.ReceiverHealthTest \
                 # aReceiverThatHasNotAnsweredThisLeaderDoesNotCountAlthoughNothingHasFailed
-            node.watch.LossReports # boolean saved = save(); # boolean saved = true; # node.watch.LossReportsTest \
-                # aLossThatTheMetadataHasNotTakenSurvivesARestartUntilItIsWithdrawn
+            node.watch.Outbox # file.write(now); # file.write(List.of()); # node.watch.OutboxTest \
+                # aNoteThatTheMetadataHasNotTakenSurvivesARestartUntilItIsWithdrawn
+            node.watch.Outbox # entry.storedIn() == board.generation() # entry.storedIn() > 0 # node.watch.OutboxTest \
+                # openNotesOfAnyWriterOutliveARestartAndRebuiltMetadata
+            node.watch.Outbox # && board.hasSettled( # && false && board.hasSettled( # node.watch.OutboxTest \
+                # aSettledNoteDoesNotComeBackButANewEventDoes
+            node.watch.Outbox # if (failure.kind().mayPass()) # if (true) # node.watch.OutboxTest # oneUndeliverableNoteHoldsUpNoOther
             """)
     void theBugIsCaught(
             String patched, String before, String after, String test, String method, @TempDir Path directory)

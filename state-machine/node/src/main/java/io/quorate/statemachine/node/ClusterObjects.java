@@ -16,7 +16,6 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.stripe.ChunkHost;
 import io.quorate.statemachine.stripe.DestroyedFiles;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
-import io.quorate.statemachine.stripe.ScrubReports;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -126,9 +125,21 @@ public final class ClusterObjects implements AutoCloseable {
             losses.report(descriptor, object, stripe);
         }
 
+        /** The caller need not be a node, and so has no outbox. The scrub's own report has the same news, and the next scrub repeats it. */
         @Override
         public void scrubbed(Optional<NodeId> unrepaired) {
-            ScrubReports.send(calls, ScrubOps.Outcome.of(descriptor, unrepaired));
+            try {
+                long deadline = System.nanoTime() + ClusterCalls.STEP.toNanos();
+                calls.onMetadata(ScrubOps.NOTE, ScrubOps.Outcome.of(descriptor, unrepaired), deadline);
+            } catch (AdminException e) {
+                if (unrepaired.isPresent()) {
+                    LoggerFactory.getLogger(ClusterObjects.class)
+                            .warn(
+                                    "[{}] the status cannot be told of a chunk that was not repaired: {}",
+                                    shard,
+                                    e.getMessage());
+                }
+            }
         }
 
         /**

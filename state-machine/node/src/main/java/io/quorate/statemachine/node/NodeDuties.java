@@ -12,18 +12,17 @@ import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.node.ops.NodeOperations;
+import io.quorate.statemachine.node.ops.NoteKind;
 import io.quorate.statemachine.node.watch.AddressRecords;
 import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.DutyRunner;
-import io.quorate.statemachine.node.watch.EndedArchives;
-import io.quorate.statemachine.node.watch.LossReports;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.NodeClaims;
-import io.quorate.statemachine.node.watch.SalvageReports;
+import io.quorate.statemachine.node.watch.NoteSources;
+import io.quorate.statemachine.node.watch.Outbox;
 import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
-import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
@@ -48,8 +47,8 @@ final class NodeDuties implements NodeModule {
             NodeDirectory directory,
             AccessControl access,
             NodeOperations operations,
-            LossReports losses,
-            SetAsideDirectory setAside,
+            Outbox outbox,
+            NoteSources notes,
             StandbyShippers shippers,
             MembershipWatch members,
             NodeClaims claims,
@@ -61,7 +60,6 @@ final class NodeDuties implements NodeModule {
     private final Parts parts;
     private final AdminConnector connector;
     private final ThreadOwner threads;
-    private final SalvageReports salvage;
 
     /** Stops the node's shards for a reason, and returns when they are closed. */
     private final Consumer<String> dismiss;
@@ -84,7 +82,6 @@ final class NodeDuties implements NodeModule {
         this.connector = connector;
         this.threads = threads;
         this.dismiss = dismiss;
-        this.salvage = new SalvageReports(parts.setAside(), config.address(), config.seeds(), connector, periods);
     }
 
     /** Runs the duties until their owner stops. */
@@ -137,14 +134,11 @@ final class NodeDuties implements NodeModule {
     }
 
     private void addReports(DutyRunner runner) {
-        EndedArchives archives = new EndedArchives(config.address(), connector);
-        runner.add(
-                "archives",
-                withShards("report ended archives", served -> archives.poll(served.cluster(), served.shards())));
-        runner.add("salvage", this::reportSalvage);
-        runner.add("losses", parts.losses()::poll);
-        runner.add("suspect-keys", withShards("report suspect keys", served -> parts.losses()
-                .recordSuspectKeys(config.node(), served.shards().served().active())));
+        NoteSources notes = parts.notes();
+        runner.add("archives", withShards("report ended archives", served -> notes.pollArchives(served.shards())));
+        runner.add("salvage", notes::pollSetAside);
+        runner.add("suspect-keys", withShards("report suspect keys", served -> notes.pollSuspectKeys(served.shards())));
+        runner.add("outbox", parts.outbox()::poll);
     }
 
     /** The shards may close while the duty uses them, and what it throws then is no fault. */
@@ -186,10 +180,11 @@ final class NodeDuties implements NodeModule {
         }
     }
 
-    /** A recovery discards the copies that it has made, and their reports would outlast it. Until then, only this node's status lists them. */
+    /** Reports the set-aside replicas at once, for a node whose duties will not run. */
     void reportSalvage() {
-        if (node.host().filter(shards -> shards.authority().isRecovering()).isEmpty()) {
-            node.identity().cluster().ifPresent(salvage::poll);
+        parts.notes().pollSetAside();
+        if (!parts.outbox().undelivered(NoteKind.SET_ASIDE).isEmpty()) {
+            parts.outbox().flush();
         }
     }
 

@@ -1,25 +1,24 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.protocol.ScrubOps;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.node.ops.LocalNode;
+import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.node.watch.ChunkHosts;
-import io.quorate.statemachine.node.watch.LossReports;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.stripe.ChunkSurveys;
 import io.quorate.statemachine.stripe.GrpcChunkNodes;
-import io.quorate.statemachine.stripe.ScrubReports;
 import io.quorate.statemachine.stripe.StripeKeeper;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.stripe.store.GroupSweep;
-import java.util.Collection;
 import java.util.List;
-import java.util.function.Supplier;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,13 +31,12 @@ final class NodeStripes implements AutoCloseable {
     private final StripeKeeper keeper;
     private final ChunkSurveys surveys;
 
-    /** @param contacts the addresses of this node, and of the others that it knows */
     NodeStripes(
             NodeConfig config,
             LocalNode node,
             AdminConnector connector,
-            Supplier<Collection<String>> contacts,
-            LossReports losses,
+            LossRecorder losses,
+            Consumer<ScrubOps.Outcome> scrubs,
             ThreadOwner threads) {
         this.node = node;
         ChunkHosts hosts = new ChunkHosts(config.address(), connector, this::addressOf);
@@ -50,7 +48,7 @@ final class NodeStripes implements AutoCloseable {
                 this::sweep,
                 losses::record,
                 threads);
-        keeper.reportScrubsTo(outcome -> ScrubReports.send(connector, cluster(), contacts.get(), outcome));
+        keeper.reportScrubsTo(scrubs);
         this.surveys = new ChunkSurveys(chunkNodes, hosts::refresh, keeper::rebuildSoon, threads);
     }
 

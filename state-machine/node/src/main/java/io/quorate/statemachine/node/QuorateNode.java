@@ -9,7 +9,6 @@ import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.bootstrap.ClaimFile;
 import io.quorate.statemachine.cluster.bootstrap.ClusterBootstrap;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
-import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.rpc.Attempts;
@@ -27,14 +26,19 @@ import io.quorate.statemachine.node.ops.LossOperations;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.ModuleHost;
 import io.quorate.statemachine.node.ops.NodeOperations;
+import io.quorate.statemachine.node.ops.NoteBoard;
+import io.quorate.statemachine.node.ops.NoteKind;
 import io.quorate.statemachine.node.ops.PreloadOperations;
 import io.quorate.statemachine.node.ops.ProtectionLapses;
 import io.quorate.statemachine.node.ops.RecoveryOperations;
 import io.quorate.statemachine.node.ops.SalvageOperations;
 import io.quorate.statemachine.node.watch.ClusterLevel;
-import io.quorate.statemachine.node.watch.LossReports;
 import io.quorate.statemachine.node.watch.MembershipWatch;
+import io.quorate.statemachine.node.watch.MetadataLink;
 import io.quorate.statemachine.node.watch.NodeClaims;
+import io.quorate.statemachine.node.watch.NoteSources;
+import io.quorate.statemachine.node.watch.Outbox;
+import io.quorate.statemachine.node.watch.OutboxFile;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
@@ -120,7 +124,8 @@ public final class QuorateNode implements AutoCloseable {
     private final NodeDirectory directory;
     private final NodeChunks chunks;
     private final NodeStripes stripes;
-    private final LossReports losses;
+    private final Outbox outbox;
+    private final NoteSources notes;
     private final NodeOperations operations;
     private final ModuleHost modules;
     private final NodeDuties duties;
@@ -260,9 +265,16 @@ public final class QuorateNode implements AutoCloseable {
                     .map(plan -> new ClusterBootstrap(plan, directory, config.seeds(), connector, background));
             this.client = new EmbeddedClient(this, config, bootstrap);
             this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
-            this.losses = new LossReports(
-                    directory.path(), connector, () -> identity().cluster(), this::contacts, extras.periods());
-            this.stripes = new NodeStripes(config, new Self(), connector, this::contacts, losses, background);
+            SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
+            MetadataLink metadata = new MetadataLink(new Self(), connector, this::contacts);
+            this.outbox = new Outbox(
+                    config.node(),
+                    new OutboxFile(directory.path()),
+                    metadata,
+                    extras.periods().reportRetry(),
+                    InstantSource.system());
+            this.notes = new NoteSources(new Self(), outbox, metadata, setAside);
+            this.stripes = new NodeStripes(config, new Self(), connector, outbox, notes::scrubbed, background);
             this.shippers = new StandbyShippers(config.tls(), config.shipping(), new SecureRandom(), background);
             this.operations = new NodeOperations(
                     new Self(),
@@ -272,19 +284,19 @@ public final class QuorateNode implements AutoCloseable {
                     access,
                     connector.shared());
             operations.expect(extras.modules());
-            SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
             new SalvageOperations(new Self(), setAside, config.stores()).addTo(operations);
             new ProtectionLapses(new Self()).addTo(operations);
             NodeClaims claims = new NodeClaims(config.node(), extras.bootstrap(), connector, background);
             this.claimed = new ClaimedNode(new Self(), directory, bootstrap, claim, claims::forward);
             claimed.addTo(operations);
-            new LossOperations(new Self(), losses::unsent).addTo(operations);
+            new LossOperations(new Self(), () -> outbox.undelivered(NoteKind.LOSS)).addTo(operations);
+            NoteBoard.serve(new Self(), operations);
             this.duties = new NodeDuties(
                     config,
                     extras.periods(),
                     new Self(),
                     new NodeDuties.Parts(
-                            directory, access, operations, losses, setAside, shippers, members, claims, claimed),
+                            directory, access, operations, outbox, notes, shippers, members, claims, claimed),
                     connector,
                     background,
                     this::dismiss);
@@ -293,7 +305,7 @@ public final class QuorateNode implements AutoCloseable {
                     operations,
                     new ModuleContext.Settings(
                             config.tls(), directory.path(), config.diskReserveBytes(), config.stores()),
-                    losses,
+                    outbox,
                     background,
                     connector,
                     client::routeOwnNode);
@@ -379,7 +391,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private synchronized void open() throws IOException {
-        losses.load();
+        outbox.load();
         if (bootstrap.isPresent()) {
             bootstrap.get().load(config.applications().names());
         }
@@ -524,11 +536,9 @@ public final class QuorateNode implements AutoCloseable {
                 stripes.chunkNodes(),
                 InstantSource.system());
         host = opening.open(hosting, shards -> services(cluster, shards));
-        host.shards()
-                .onHandedOver(replica -> losses.withdraw(LossOps.idOfReplica(
-                        replica.descriptor(), identity().peer(), replica.group().joinedVersion())));
-        lineage.ifPresent(keeper -> keeper.start(losses::record));
-        takeover.ifPresent(work -> work.start(host.shards(), losses, lineage.orElseThrow()));
+        host.shards().onHandedOver(notes::handedOver);
+        lineage.ifPresent(keeper -> keeper.start(outbox::record));
+        takeover.ifPresent(work -> work.start(host.shards(), outbox, lineage.orElseThrow()));
         modules.start(host.shards());
     }
 

@@ -3,7 +3,7 @@ package io.quorate.statemachine.node.check;
 import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeDirectory;
-import io.quorate.statemachine.node.watch.LossReports;
+import io.quorate.statemachine.node.watch.OutboxFile;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.GrpcWiring;
 import io.quorate.statemachine.raft.TlsFiles;
@@ -157,7 +157,7 @@ public final class Preflight {
             NodeDirectory.check(directory, node);
             unwritable(directory.resolve("LOCK")).ifPresent(text -> refuse("dataDirectory", text));
             WRITTEN.forEach(name -> unwritable(directory.resolve(name)).ifPresent(this::warn));
-            LossReports.read(directory);
+            new OutboxFile(directory).check();
             checkSpace(directory, reserveBytes);
             return true;
         } catch (IOException | DataDirectoryException e) {

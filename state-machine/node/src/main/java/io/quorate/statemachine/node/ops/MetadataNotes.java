@@ -29,13 +29,18 @@ final class MetadataNotes<T extends Record> {
         this.type = type;
     }
 
-    private Optional<HostedShard> led() {
+    private static Optional<HostedShard> ledBy(LocalNode node) {
         return node.host().flatMap(host -> host.find(MetadataShard.ID)).filter(shard -> shard.status()
                 .leads());
     }
 
     private MetadataShard metadata() {
-        return led().map(MetadataShard::new)
+        return metadataLedBy(node);
+    }
+
+    static MetadataShard metadataLedBy(LocalNode node) {
+        return ledBy(node)
+                .map(MetadataShard::new)
                 .orElseThrow(
                         () -> new AdminException(AdminError.NOT_LEADER, "this node does not lead the metadata shard"));
     }
@@ -58,7 +63,10 @@ final class MetadataNotes<T extends Record> {
         MetadataShard metadata = metadata();
         Optional<ObjectNode> stored = metadata.get(prefix + name);
         boolean changes = !stored.map(this::decode).equals(wanted);
-        if (changes) {
+        Optional<NoteKind<?>> kind = NoteKind.of(prefix);
+        if (changes && wanted.isEmpty() && kind.isPresent()) {
+            NoteBoard.settle(metadata, kind.get(), prefix + name, stored.orElseThrow());
+        } else if (changes) {
             metadata.replace(prefix + name, stored, wanted.map(AdminJson::write));
         }
         return changes;
@@ -77,7 +85,7 @@ final class MetadataNotes<T extends Record> {
 
     /** Returns all notes on the metadata's leader, and none on other nodes. */
     List<T> all() {
-        return led().map(this::allIn).orElse(List.of());
+        return ledBy(node).map(this::allIn).orElse(List.of());
     }
 
     private List<T> allIn(HostedShard metadata) {

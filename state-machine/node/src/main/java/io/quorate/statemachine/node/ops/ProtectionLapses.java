@@ -99,7 +99,7 @@ public final class ProtectionLapses {
 
     public ProtectionLapses(LocalNode node) {
         this.node = node;
-        this.ended = new MetadataNotes<>(node, "ended-archive/", EndedArchive.class);
+        this.ended = new MetadataNotes<>(node, NoteKind.ENDED_ARCHIVE.prefix(), EndedArchive.class);
         this.plans = new MetadataNotes<>(node, HandOverPlan.PREFIX, HandOverPlan.class);
     }
 

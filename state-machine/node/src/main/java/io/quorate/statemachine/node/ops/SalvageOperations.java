@@ -32,7 +32,7 @@ public final class SalvageOperations {
             AdminOperation.read("salvage.read", Request.class, Page.class, Access.OPERATOR);
     public static final AdminOperation<Request, Request> DISCARD =
             AdminOperation.change("salvage.discard", Request.class, Request.class);
-    /** It is not audited, because nodes repeat it periodically. */
+    /** It is not audited, because nodes repeat it at each start. */
     public static final AdminOperation<Report, Report> REPORT =
             AdminOperation.read("salvage.report", Report.class, Report.class, Access.OPERATOR);
 
@@ -71,7 +71,7 @@ public final class SalvageOperations {
         this.node = node;
         this.directory = directory;
         this.stores = stores;
-        this.reports = new MetadataNotes<>(node, "salvage/", Report.class);
+        this.reports = new MetadataNotes<>(node, NoteKind.SET_ASIDE.prefix(), Report.class);
     }
 
     public void addTo(NodeOperations operations) {

@@ -42,7 +42,7 @@ public record Periods(int divisor) {
         return seconds(30);
     }
 
-    /** Returns the pause after a failure to report a possible loss, a set-aside replica or an ended archive to the metadata. */
+    /** Returns the pause after a failure to deliver a note to the metadata, and between two readings of its notes. */
     public Duration reportRetry() {
         return seconds(10);
     }
