@@ -20,10 +20,15 @@ final class Canvass {
     private final Acceptor acceptor;
     private final Set<PeerId> supporters = new HashSet<>();
     private Ballot highest = Ballot.ZERO;
+    private long supportedAt = Long.MIN_VALUE;
     private int bid;
     private int rounds;
     private boolean hasYielded;
-    private long nextRoundAt;
+
+    /** The next round is due after a pause, which grows with the load unless it is 0, so that a slow round is not repeated. */
+    private long pauseMillis;
+
+    private long pausedAt;
     private long bidsFrom;
 
     /** True if this replica has led and has not told its followers since. */
@@ -32,13 +37,13 @@ final class Canvass {
     /** The replica that is expected to lead soon; null if there is none. */
     private PeerId awaited;
 
-    private long awaitedUntil;
+    private long awaitedSince;
 
     Canvass(Context context, SlotLog log, Acceptor acceptor) {
         this.context = context;
         this.log = log;
         this.acceptor = acceptor;
-        nextRoundAt = context.now;
+        pausedAt = context.now;
         bidsFrom = context.now;
     }
 
@@ -48,10 +53,15 @@ final class Canvass {
         rounds = 0;
         hasYielded = false;
         awaited = null;
-        nextRoundAt = context.now + delayMillis;
+        pause(delayMillis);
     }
 
-    private void withdraw() {
+    private void pause(long millis) {
+        pausedAt = context.now;
+        pauseMillis = millis;
+    }
+
+    void withdraw() {
         supporters.clear();
         bid = 0;
     }
@@ -77,14 +87,14 @@ final class Canvass {
 
     /** Starts the next round now, because its outcome may differ from the last one's. */
     void retryNow() {
-        nextRoundAt = context.now;
+        pause(0);
     }
 
     /** Neither asks nor supports others while a peer campaigns. */
     void await(PeerId candidate) {
         restart(0);
         awaited = candidate;
-        awaitedUntil = context.now + 2 * context.settings.paceMillis();
+        awaitedSince = context.now;
     }
 
     void stopAwaiting(PeerId peer) {
@@ -94,7 +104,8 @@ final class Canvass {
     }
 
     boolean isAwaiting() {
-        return awaited != null && context.now < awaitedUntil;
+        return awaited != null
+                && !context.isOverdue(awaitedSince, 2 * context.settings.paceMillis(), log.configuration());
     }
 
     void observe(Ballot ballot) {
@@ -114,7 +125,9 @@ final class Canvass {
     }
 
     boolean isRoundDue() {
-        return !isAwaiting() && context.now >= nextRoundAt;
+        return !isAwaiting()
+                && !hasMajority()
+                && (pauseMillis == 0 || context.isOverdue(pausedAt, pauseMillis, log.configuration()));
     }
 
     void beginRound(boolean canLead) {
@@ -125,10 +138,8 @@ final class Canvass {
         }
         long retry = context.settings.retryMillis();
         rounds = Math.min(rounds + 1, MAX_BACKOFF);
-        nextRoundAt = context.now + retry * rounds + context.random.nextLong(retry);
-        if (context.now < bidsFrom) {
-            nextRoundAt = Math.min(nextRoundAt, bidsFrom);
-        }
+        long backoff = retry * rounds + context.random.nextLong(retry);
+        pause(context.now < bidsFrom ? Math.min(backoff, bidsFrom - context.now) : backoff);
         inquire(context.others(log.configuration()));
     }
 
@@ -156,7 +167,7 @@ final class Canvass {
             // Yielding avoids a duel. It happens only once, because the other replica may be unable to win.
             hasYielded = true;
             withdraw();
-            nextRoundAt = context.now + 2 * context.settings.retryMillis();
+            pause(2 * context.settings.retryMillis());
         }
         return true;
     }
@@ -166,12 +177,21 @@ final class Canvass {
     }
 
     void answered(PeerId from, Message.Standing standing) {
-        if (bid > 0 && standing.supports()) {
+        if (bid > 0 && standing.supports() && !hasMajority()) {
             supporters.add(from);
+            supportedAt = context.now;
         }
     }
 
-    boolean hasMajority() {
+    /**
+     * Returns true if this replica may campaign. On a node that is behind, the support may be outdated by a rival's prepare that is still
+     * in the queue, so the replica first waits for that queue. Once it has promised its own ballot, it could only depose that rival.
+     */
+    boolean hasWon() {
+        return hasMajority() && context.elapsed(supportedAt, context.loads.own().queueMillis());
+    }
+
+    private boolean hasMajority() {
         return bid > 0 && log.configuration().hasMajority(supporters::contains);
     }
 }

@@ -54,7 +54,7 @@ final class CatchUp {
         }
         if (asking && askedAfter == log.committed()) {
             boolean isGone = !peer.equals(source) && !context.reaches(source);
-            if (!isGone && !context.elapsed(askedAt, context.settings.paceMillis())) {
+            if (!isGone && !context.isOverdue(askedAt, context.settings.paceMillis(), source)) {
                 return;
             }
             failures = isGone ? 0 : failures + 1;

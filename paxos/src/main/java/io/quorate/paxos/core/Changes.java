@@ -237,7 +237,7 @@ final class Changes {
         long last = request.leadership.replication.last();
         if (log.committed() == last
                 && subject().durable >= last
-                && context.elapsed(request.askedAt, context.settings.retryMillis())) {
+                && context.isOverdue(request.askedAt, context.settings.retryMillis(), request.subject)) {
             request.stage = Stage.HANDED_OVER;
             request.askedAt = context.now;
             request.leadership.handOver(request.subject);

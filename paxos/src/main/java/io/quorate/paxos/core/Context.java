@@ -17,6 +17,7 @@ final class Context {
     final RandomGenerator random;
     long now;
     boolean memoryScarce;
+    Loads loads = Loads.NONE;
 
     private final Consumer<Action> sink;
     private final Set<PeerId> reachable = new HashSet<>();
@@ -51,6 +52,20 @@ final class Context {
     /** Returns true if at least {@code millis} have passed since a time. */
     boolean elapsed(long since, long millis) {
         return now - millis >= since;
+    }
+
+    /** Returns true if a wait for one replica, which may be this one, has outlasted a timeout and the delay that the load explains. */
+    boolean isOverdue(long since, long millis, PeerId peer) {
+        return elapsed(since, millis) && elapsed(since, stretch(millis, loads.of(peer)));
+    }
+
+    /** The same for a wait that any member may prolong. */
+    boolean isOverdue(long since, long millis, MemberSet members) {
+        return elapsed(since, millis) && elapsed(since, stretch(millis, loads.highestOf(members)));
+    }
+
+    private long stretch(long millis, Load other) {
+        return millis + loads.extraMillis(other, Math.min(millis, settings.unansweredMillis()));
     }
 
     boolean reaches(PeerId peer) {

@@ -1,6 +1,7 @@
 package io.quorate.paxos.core;
 
 import io.quorate.topology.PeerId;
+import java.util.OptionalLong;
 
 /**
  * A replica's tie to one leader. While the leader's node is reachable and nothing is outstanding, the follower is silent and trusts it: a
@@ -18,6 +19,9 @@ final class Following {
     private long heardAt;
     private long askedAt = Long.MIN_VALUE;
     private long askedForBallotAt = Long.MIN_VALUE;
+    /** When this follower asked the oldest question that the leader has not answered. */
+    private OptionalLong unansweredSince = OptionalLong.empty();
+
     private boolean answerDue;
     private boolean gap;
     private long sentDurable = -1;
@@ -36,6 +40,7 @@ final class Following {
         heardAt = context.now;
         askedAt = context.now;
         inDoubt = false;
+        unansweredSince = OptionalLong.empty();
         announced = Math.max(announced, accept.committed());
         long before = acceptor.received();
         acceptor.accept(accept);
@@ -68,31 +73,40 @@ final class Following {
         if (!isWaiting()) {
             heardAt = context.now;
             askedAt = Long.MIN_VALUE;
+            unansweredSince = OptionalLong.empty();
         }
         inDoubt = true;
     }
 
     /** Another member has lost the leader. That is a reason to check on it, unless it has just been heard. */
     void doubtIfSilent() {
-        if (context.elapsed(heardAt, context.settings.paceMillis())) {
+        if (context.isOverdue(heardAt, context.settings.paceMillis(), leader)) {
             doubt();
         }
     }
 
     void tick() {
-        if (needsNewBallot() && context.elapsed(askedForBallotAt, context.settings.stallTimeoutMillis())) {
+        if (needsNewBallot() && context.isOverdue(askedForBallotAt, context.settings.stallTimeoutMillis(), leader)) {
             askedForBallotAt = context.now;
             context.send(leader, new Message.TakeOver(ballot, log.committed()));
         }
-        if (isWaiting() && context.elapsed(askedAt, context.settings.retryMillis())) {
+        if (isWaiting() && context.isOverdue(askedAt, context.settings.retryMillis(), leader)) {
             askedAt = context.now;
+            unansweredSince = OptionalLong.of(unansweredSince.orElse(askedAt));
             context.send(leader, new Message.Inquiry(acceptor.promised(), ballot.configuration(), log.committed(), 0));
         }
     }
 
     /** Returns true if the leader has left this follower's questions unanswered. */
     boolean hasTimedOut() {
-        return isWaiting() && context.elapsed(heardAt, context.settings.unansweredMillis());
+        return isWaiting() && hasAskedInVain();
+    }
+
+    /** The first question leaves only after one wait for the queues, and its answer takes another. */
+    private boolean hasAskedInVain() {
+        return context.isOverdue(heardAt, context.settings.unansweredMillis(), leader)
+                && unansweredSince.isPresent()
+                && context.isOverdue(unansweredSince.getAsLong(), context.settings.retryMillis(), leader);
     }
 
     private boolean isWaiting() {

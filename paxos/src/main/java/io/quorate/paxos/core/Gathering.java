@@ -69,7 +69,7 @@ final class Gathering {
             return true;
         }
         long pause = unanswered.isEmpty() ? context.settings.retryMillis() : context.settings.paceMillis();
-        return context.elapsed(askedAt, pause * Math.max(1, rounds - 1));
+        return context.isOverdue(askedAt, pause * Math.max(1, rounds - 1), log.configuration());
     }
 
     private void ask(Vote head) {

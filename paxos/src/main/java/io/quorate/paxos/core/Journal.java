@@ -61,6 +61,6 @@ final class Journal {
 
     /** Returns true if the disk has completed nothing for the stall timeout. */
     boolean isStalled() {
-        return isWaiting() && context.elapsed(waitingSince, context.settings.stallTimeoutMillis());
+        return isWaiting() && context.isOverdue(waitingSince, context.settings.stallTimeoutMillis(), context.self);
     }
 }

@@ -54,7 +54,7 @@ final class Leadership {
         progressAt = context.now;
         fellBackAt = context.now;
         replication = new Replication(context, log, ballot);
-        reads = new Reads(context, ballot, replication.followers(), majority);
+        reads = new Reads(context, ballot, replication.followers(), configuration);
         acceptor.follow(ballot);
         won.recover(coding).forEach(entry -> place(entry, List.of()));
         opening = replication.last();
@@ -166,7 +166,8 @@ final class Leadership {
             return;
         }
         boolean lostQuorum = !log.slot(committed + 1).shares.isEmpty() && !hasCodedQuorum();
-        if (!lostQuorum && !context.elapsed(Math.max(progressAt, fellBackAt), context.settings.paceMillis())) {
+        if (!lostQuorum
+                && !context.isOverdue(Math.max(progressAt, fellBackAt), context.settings.paceMillis(), configuration)) {
             return;
         }
         fellBackAt = context.now;
@@ -213,12 +214,13 @@ final class Leadership {
     }
 
     boolean hasLostMajority() {
-        return !reachesMajority && context.elapsed(majorityLostAt, context.settings.paceMillis());
+        return !reachesMajority && context.isOverdue(majorityLostAt, context.settings.paceMillis(), context.self);
     }
 
     boolean isStalled() {
         return reads.isStalled()
-                || (hasOpenSlots() || !ready) && context.elapsed(progressAt, context.settings.stallTimeoutMillis());
+                || (hasOpenSlots() || !ready)
+                        && context.isOverdue(progressAt, context.settings.stallTimeoutMillis(), configuration);
     }
 
     /** Returns the electable voter of the current configuration that has most of the log. */

@@ -253,6 +253,11 @@ public final class PaxosReplica {
         context.memoryScarce = scarce;
     }
 
+    /** In the following events, timeouts and retries allow for these loads, which come from {@link PeerLiveness#loads}. */
+    public void setLoads(Loads loads) {
+        context.loads = loads;
+    }
+
     /** Returns the heap of the entries that this replica keeps in memory. One that is both cached and not yet applied counts twice. */
     public long heldBytes() {
         return log.heapBytes() + learner.delivery.heapBytes();

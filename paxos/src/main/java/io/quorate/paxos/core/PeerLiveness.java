@@ -34,6 +34,7 @@ public final class PeerLiveness {
         boolean pinged;
 
         OptionalLong start = OptionalLong.empty();
+        Load load = Load.NONE;
         long heardAt;
         long wantedUntil;
     }
@@ -41,13 +42,14 @@ public final class PeerLiveness {
     private final Map<PeerId, Link> links = new TreeMap<>();
     private final long timeoutMillis;
     private final Output output;
+    private Load load = Load.NONE;
     private long start;
     private long tickedAt;
     private long nextPingAt;
 
     /**
      * @param start a random number that differs from that of the node's earlier processes
-     * @param timeoutMillis how long a peer may be silent
+     * @param timeoutMillis how long a peer may be silent while neither it nor this node is short of CPU
      */
     public PeerLiveness(long now, long start, long timeoutMillis, Output output) {
         this.start = start;
@@ -79,6 +81,22 @@ public final class PeerLiveness {
         return links.keySet().stream().filter(peer -> links.get(peer).reachable).toList();
     }
 
+    /** Sets this node's load, which the next pings report. */
+    public void setLoad(Load own) {
+        load = own;
+    }
+
+    /** Returns the loads of this node and of its reachable peers, for {@link PaxosReplica#setLoads}. */
+    public Loads loads() {
+        Map<PeerId, Load> peers = new TreeMap<>();
+        links.forEach((peer, link) -> {
+            if (link.reachable && !link.load.equals(Load.NONE)) {
+                peers.put(peer, link.load);
+            }
+        });
+        return new Loads(load, peers);
+    }
+
     /** Takes a ping that was addressed to this node's incarnation. */
     public void receive(long now, PeerId from, Ping ping) {
         Link link = links.computeIfAbsent(from, id -> new Link());
@@ -87,6 +105,7 @@ public final class PeerLiveness {
         link.start = OptionalLong.of(ping.start());
         link.heard = true;
         link.heardAt = now;
+        link.load = ping.load();
         if (ping.watching()) {
             link.wantedUntil = now + 2 * timeoutMillis;
         }
@@ -98,7 +117,7 @@ public final class PeerLiveness {
             ping(from, link);
         } else if (ping.watching() && !link.pinged) {
             // The peer pings more often, so its timeout is shorter. The answer asks for none in return.
-            output.ping(from, new Ping(start, true, false));
+            output.ping(from, new Ping(start, true, false, load));
         }
         link.pinged &= news || !ping.watching();
     }
@@ -124,7 +143,7 @@ public final class PeerLiveness {
         tickedAt = now;
         links.forEach((peer, link) -> {
             link.heardAt = Math.min(now, link.heardAt + pause);
-            if (link.heard && now - link.heardAt >= timeoutMillis) {
+            if (link.heard && now - link.heardAt >= timeoutMillis * Math.max(load.slowdown(), link.load.slowdown())) {
                 link.heard = false;
                 setReachable(peer, link, false);
             }
@@ -142,7 +161,7 @@ public final class PeerLiveness {
 
     private void ping(PeerId peer, Link link) {
         link.pinged = true;
-        output.ping(peer, new Ping(start, link.heard, link.watched));
+        output.ping(peer, new Ping(start, link.heard, link.watched, load));
     }
 
     private void setReachable(PeerId peer, Link link, boolean reachable) {

@@ -63,7 +63,9 @@ final class PhaseOne {
 
     /** Sends the prepares that are due. None leaves before the own promise is durable, so a restart cannot reuse the ballot. */
     void ask() {
-        if (started ? !context.elapsed(askedAt, context.settings.retryMillis()) : !acceptor.isPromiseDurable()) {
+        if (started
+                ? !context.isOverdue(askedAt, context.settings.retryMillis(), configuration)
+                : !acceptor.isPromiseDurable()) {
             return;
         }
         started = true;
@@ -120,7 +122,7 @@ final class PhaseOne {
             learned = log.committed();
             progressAt = context.now;
         }
-        return context.elapsed(progressAt, context.settings.stallTimeoutMillis());
+        return context.isOverdue(progressAt, context.settings.stallTimeoutMillis(), configuration);
     }
 
     /** Returns true if a majority has reported on every open slot. An acceptor does not count for a slot whose record is damaged. */

@@ -14,6 +14,7 @@ final class Reads {
     private final Context context;
     private final Ballot ballot;
     private final List<Follower> followers;
+    private final MemberSet configuration;
     private final int majority;
     private final Deque<Read> waiting = new ArrayDeque<>();
     private long latest;
@@ -21,11 +22,12 @@ final class Reads {
     private long sentAt;
     private long waitingSince;
 
-    Reads(Context context, Ballot ballot, List<Follower> followers, int majority) {
+    Reads(Context context, Ballot ballot, List<Follower> followers, MemberSet configuration) {
         this.context = context;
         this.ballot = ballot;
         this.followers = followers;
-        this.majority = majority;
+        this.configuration = configuration;
+        this.majority = configuration.majority();
     }
 
     void begin(long id, long index) {
@@ -86,7 +88,7 @@ final class Reads {
     }
 
     void tick() {
-        if (!isIdle() && context.elapsed(sentAt, context.settings.retryMillis())) {
+        if (!isIdle() && context.isOverdue(sentAt, context.settings.retryMillis(), configuration)) {
             send();
         }
     }
@@ -96,7 +98,7 @@ final class Reads {
     }
 
     boolean isStalled() {
-        return !isIdle() && context.elapsed(waitingSince, context.settings.stallTimeoutMillis());
+        return !isIdle() && context.isOverdue(waitingSince, context.settings.stallTimeoutMillis(), configuration);
     }
 
     void failAll() {

@@ -94,7 +94,7 @@ final class Replication {
     boolean keepsUp(Follower follower) {
         return context.reaches(follower.id)
                 && (follower.durable >= last
-                        || !context.elapsed(follower.advancedAt, 2 * context.settings.paceMillis()));
+                        || !context.isOverdue(follower.advancedAt, 2 * context.settings.paceMillis(), follower.id));
     }
 
     void pushAll() {
@@ -205,7 +205,8 @@ final class Replication {
 
     /** Every accept after a lost one reports the same gap, so the stream goes back to it only once per retry interval. */
     private void rewind(Follower follower, long slot) {
-        if (follower.rewoundTo != slot || context.elapsed(follower.rewoundAt, context.settings.retryMillis())) {
+        if (follower.rewoundTo != slot
+                || context.isOverdue(follower.rewoundAt, context.settings.retryMillis(), follower.id)) {
             follower.rewoundTo = slot;
             follower.rewoundAt = context.now;
             follower.next = slot;
@@ -238,12 +239,16 @@ final class Replication {
     void tick(boolean pollAll) {
         for (Follower follower : followers) {
             pushNow(follower);
-            boolean isNews = follower.sentCommitted < log.committed();
-            long wait = isNews ? context.settings.tickMillis() : context.settings.retryMillis();
-            if (context.reaches(follower.id) && (pollAll || lags(follower)) && context.elapsed(follower.sentAt, wait)) {
+            if (context.reaches(follower.id) && (pollAll || lags(follower)) && isPollDue(follower)) {
                 poll(follower);
             }
         }
+    }
+
+    private boolean isPollDue(Follower follower) {
+        return follower.sentCommitted < log.committed()
+                ? context.elapsed(follower.sentAt, context.settings.tickMillis())
+                : context.isOverdue(follower.sentAt, context.settings.retryMillis(), follower.id);
     }
 
     private boolean lags(Follower follower) {

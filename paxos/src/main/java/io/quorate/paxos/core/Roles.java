@@ -347,7 +347,7 @@ final class Roles {
             return;
         }
         if (acceptor.promised().isAbove(takeOver.ballot())
-                || context.elapsed(takeOverAt, context.settings.paceMillis())) {
+                || context.isOverdue(takeOverAt, context.settings.paceMillis(), log.configuration())) {
             takeOver = null;
         } else if (log.committed() >= takeOver.committed() && canLead()) {
             beginCandidacy(false);
@@ -358,8 +358,12 @@ final class Roles {
         if (canvass.isRoundDue() && seeksLeader()) {
             canvass.beginRound(canLead());
         }
-        if (canvass.hasMajority() && canLead()) {
-            beginCandidacy(false);
+        if (canvass.hasWon()) {
+            if (canLead()) {
+                beginCandidacy(false);
+            } else {
+                canvass.withdraw();
+            }
         }
     }
 

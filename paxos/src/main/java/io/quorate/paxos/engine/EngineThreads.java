@@ -1,5 +1,7 @@
 package io.quorate.paxos.engine;
 
+import io.quorate.paxos.core.Load;
+import io.quorate.paxos.core.TickQueue;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.RunningClock;
 import io.quorate.wal.engine.ThreadOwner;
@@ -26,7 +28,7 @@ final class EngineThreads {
     private final ScheduledThreadPoolExecutor timer;
     private final ExecutorService loops;
     private final ExecutorService downloads;
-    private final ReplicaClock replicaClock;
+    private final TickQueue ticks;
     private final WorkerPool apply;
     private final WorkerPool workers;
 
@@ -40,7 +42,7 @@ final class EngineThreads {
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         ticker = new Ticker(timer, tickMillis, timeoutMillis);
         loops = owner.pool(name + "-loop", Math.min(cores, MAX_LOOPS), Stop.FINISH);
-        replicaClock = new ReplicaClock(this::now, loops);
+        ticks = new TickQueue(now(), tickMillis);
         downloads = owner.cachedPool(name + "-download", Stop.FINISH);
         apply = new WorkerPool(owner, name + "-apply", cores);
         workers = new WorkerPool(owner, name + "-worker", Math.min(cores, MAX_LOOPS));
@@ -73,8 +75,29 @@ final class EngineThreads {
         ticker.wake();
     }
 
-    ReplicaClock replicaClock() {
-        return replicaClock;
+    /**
+     * Has the loops run a tick of the replicas, unless they are behind.
+     *
+     * @param many true if the tick is costly enough to be left out at times while CPU is short
+     */
+    void tickReplicas(Runnable replicas, boolean many) {
+        if (!ticks.offer(now(), many ? owner.cpu().slowdown() : 1)) {
+            return;
+        }
+        try {
+            loops.execute(() -> {
+                ticks.ran(now());
+                replicas.run();
+            });
+        } catch (RuntimeException | Error e) {
+            ticks.ran(now());
+            throw e;
+        }
+    }
+
+    /** Returns how far this node is behind. */
+    Load load() {
+        return new Load(ticks.delayMillis(now()), owner.cpu().slowdown());
     }
 
     /** Returns the pool of the {@linkplain io.quorate.wal.engine.EventLoop event loops}, on which nothing may block. */

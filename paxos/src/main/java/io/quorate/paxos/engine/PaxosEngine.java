@@ -128,7 +128,7 @@ final class PaxosEngine implements ConsensusEngine {
     private boolean tick() {
         parts.network().tick(parts.threads().now());
         if (!parts.ticking().isEmpty()) {
-            parts.threads().replicaClock().tick(() -> parts.ticking().forEach(Runnable::run));
+            parts.threads().tickReplicas(() -> parts.ticking().forEach(Runnable::run), parts.hasManyActiveGroups());
         }
         return !parts.ticking().isEmpty();
     }

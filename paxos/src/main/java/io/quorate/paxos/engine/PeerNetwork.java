@@ -1,5 +1,6 @@
 package io.quorate.paxos.engine;
 
+import io.quorate.paxos.core.Loads;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.PeerEvent;
 import io.quorate.paxos.core.PeerLiveness;
@@ -88,6 +89,8 @@ final class PeerNetwork {
     private final Map<Subscription, List<Peer>> subscriptions = new HashMap<>();
     /** A node knows only where it listens. It learns where others reach it from a configuration or a packet; null until then. */
     private volatile String ownAddress;
+
+    private volatile Loads loads = Loads.NONE;
 
     PeerNetwork(EngineContext node, EngineThreads threads) {
         this.self = node.self();
@@ -193,6 +196,11 @@ final class PeerNetwork {
                         .map(at -> Duration.ofNanos(System.nanoTime() - at));
     }
 
+    /** Returns the loads of this node and its peers at the last tick. */
+    Loads loads() {
+        return loads;
+    }
+
     /** Sends a message, or loses it; the core repeats what matters. */
     void send(PeerId to, UUID group, Message message, boolean mayWait) {
         Link link = links.get(to);
@@ -248,6 +256,7 @@ final class PeerNetwork {
 
     /** Runs on the timer thread. */
     void tick(long now) {
+        liveness.setLoad(threads.load());
         links.forEach((peer, link) -> {
             // Pings wait in line behind large entries, so any message counts as a repetition of the last ping.
             if (link.spoke && link.lastPing != null) {
@@ -259,6 +268,7 @@ final class PeerNetwork {
             }
         });
         liveness.tick(now);
+        loads = liveness.loads();
         links.values().removeIf(link -> link.named.isEmpty() && now - link.usedAt > FORGET_MILLIS);
     }
 

@@ -106,12 +106,7 @@ final class ReplicaRunner {
      */
     void start(GroupRecords opened, Recovered recovered) {
         PaxosReplica created = new PaxosReplica(
-                engine.threads().replicaClock().now(),
-                engine.self(),
-                settings,
-                recovered,
-                new SplittableRandom(),
-                actions::add);
+                engine.threads().now(), engine.self(), settings, recovered, new SplittableRandom(), actions::add);
         view = created.view();
         progress = created.progress();
         loop.post(() -> {
@@ -207,7 +202,8 @@ final class ReplicaRunner {
             return;
         }
         try {
-            long now = engine.threads().replicaClock().now();
+            long now = engine.threads().now();
+            replica.setLoads(engine.network().loads());
             replica.setMemoryScarce(engine.memory().isScarce());
             event.run(replica, now);
             act(now);

@@ -1,6 +1,8 @@
 package io.quorate.paxos.wire;
 
+import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.Load;
 import io.quorate.paxos.core.Message;
 import io.quorate.paxos.core.Ping;
 import io.quorate.paxos.core.Vote;
@@ -9,8 +11,10 @@ import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /**
  * The binary form of a {@link Packet}. A packet of an unknown version is refused whole.
@@ -22,6 +26,9 @@ import java.util.Optional;
  * list  of (group: 16 bytes, message)                              see {@link MessageCodec}
  * u32   CRC32C of all before
  * </pre>
+ *
+ * <p>A ping's {@link Load}, unless it is {@link Load#NONE}, is the first item of the list: a probe for the group 0, whose ballot is (0,
+ * slowdown, 0) and whose number is the wait in the queue. Release 0.5 and earlier drop it, as they do any message for an unknown group.
  */
 public final class PacketCodec {
     /** The longest packet. */
@@ -29,6 +36,7 @@ public final class PacketCodec {
 
     private static final int VERSION = 1;
     private static final int MESSAGE_BYTES = 64;
+    private static final UUID NO_GROUP = new UUID(0, 0);
 
     /** If the buffer often had to grow, the compiler would inline that code for every field. */
     private static final int USUAL_BYTES = 512;
@@ -47,11 +55,42 @@ public final class PacketCodec {
         out.text(packet.toAddress()).flag(packet.ping().isPresent());
         packet.ping()
                 .ifPresent(ping -> out.u64(ping.start()).flag(ping.hearsYou()).flag(ping.watching()));
-        out.list(packet.items(), (to, item) -> MessageCodec.write(to.uuid(item.group()), item.message()));
+        out.list(itemsWithLoad(packet), (to, item) -> MessageCodec.write(to.uuid(item.group()), item.message()));
         byte[] bytes = out.toArray(Integer.BYTES, MAX_BYTES);
         int end = bytes.length - Integer.BYTES;
         ByteBuffer.wrap(bytes).putInt(end, Bytes.wrap(bytes).crc32c(0, end));
         return Bytes.wrap(bytes);
+    }
+
+    private static List<Packet.Item> itemsWithLoad(Packet packet) {
+        Load load = packet.ping().map(Ping::load).orElse(Load.NONE);
+        if (load.equals(Load.NONE)) {
+            return packet.items();
+        }
+        List<Packet.Item> items = new ArrayList<>(packet.items());
+        items.add(
+                0, new Packet.Item(NO_GROUP, new Message.Probe(new Ballot(0, load.slowdown(), 0), load.queueMillis())));
+        return items;
+    }
+
+    private static Packet withLoadInPing(Packet packet) {
+        List<Packet.Item> items = packet.items();
+        if (packet.ping().isEmpty()
+                || items.isEmpty()
+                || !items.get(0).group().equals(NO_GROUP)
+                || !(items.get(0).message() instanceof Message.Probe report)) {
+            return packet;
+        }
+        Ping ping = packet.ping().get();
+        Load load = new Load(report.number(), (int)
+                Math.min(Load.MAX_SLOWDOWN, report.ballot().round()));
+        return new Packet(
+                packet.from(),
+                packet.fromAddress(),
+                packet.to(),
+                packet.toAddress(),
+                Optional.of(new Ping(ping.start(), ping.hearsYou(), ping.watching(), load)),
+                items.subList(1, items.size()));
     }
 
     /**
@@ -73,7 +112,7 @@ public final class PacketCodec {
             throw new CorruptFormatException(
                     "a Paxos packet of " + bytes.length() + " bytes does not match its checksum");
         }
-        return Decoder.decode("a Paxos packet", bytes.slice(1, end - 1), PacketCodec::read);
+        return withLoadInPing(Decoder.decode("a Paxos packet", bytes.slice(1, end - 1), PacketCodec::read));
     }
 
     /** Estimates how many bytes a message adds to a packet. Only entries that list many members exceed the estimate. */

@@ -56,6 +56,27 @@ class PeerLivenessTest {
     }
 
     @Test
+    void aPeerThatIsShortOfCpuMayBeSilentForLongerButNotPermanently() {
+        Load load = new Load(700, 3);
+        liveness.receive(0, PEER, new Ping(5, true, true, load));
+        tick(0, 3 * TIMEOUT - 10);
+        assertThat(liveness.loads().peers()).containsOnlyKeys(PEER).containsValue(load);
+
+        liveness.tick(3 * TIMEOUT);
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
+        assertThat(liveness.loads()).isEqualTo(Loads.NONE);
+    }
+
+    @Test
+    void aBrokenStreamIsReportedAtOnceUnderAnyLoad() {
+        liveness.setLoad(new Load(700, 30));
+        liveness.receive(0, PEER, new Ping(5, true, true, new Load(700, 30)));
+        liveness.streamBroke(PEER);
+
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
+    }
+
+    @Test
     void aPauseOfThisNodeIsNotTakenForThePeersSilence() {
         liveness.receive(0, PEER, MUTUAL);
         liveness.tick(10 * TIMEOUT);

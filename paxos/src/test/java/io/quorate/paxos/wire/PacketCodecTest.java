@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
+import io.quorate.paxos.core.Load;
 import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.Ping;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
@@ -14,6 +16,9 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BiFunction;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -72,6 +77,21 @@ class PacketCodecTest {
                         new Message.Promise(BALLOT, -1, Long.MAX_VALUE, List.of(), false)));
 
         assertThat(PacketCodec.decode(PacketCodec.encode(packet))).isEqualTo(packet);
+    }
+
+    @Example
+    void aLoadTravelsAsAMessageThatOlderReleasesDrop() {
+        Packet any = new Values(1).packet(List.of());
+        BiFunction<Load, List<Packet.Item>, Bytes> encode = (load, items) -> PacketCodec.encode(new Packet(
+                any.from(),
+                any.fromAddress(),
+                any.to(),
+                any.toAddress(),
+                Optional.of(new Ping(5, true, true, load)),
+                items));
+        Packet.Item forNoGroup = new Packet.Item(new UUID(0, 0), new Message.Probe(new Ballot(0, 4, 0), 700));
+
+        assertThat(encode.apply(new Load(700, 4), List.of())).isEqualTo(encode.apply(Load.NONE, List.of(forNoGroup)));
     }
 
     @Example

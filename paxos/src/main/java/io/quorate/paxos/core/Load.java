@@ -1,0 +1,28 @@
+package io.quorate.paxos.core;
+
+/**
+ * How far a node is behind with its work. A node reports this in its pings, so that others do not take its slowness for a failure.
+ *
+ * @param queueMillis how long events have recently waited for the node's event loops
+ * @param slowdown the factor by which a shortage of CPU slows the node's threads; 1 with spare CPU
+ */
+public record Load(long queueMillis, int slowdown) {
+    /** The longest wait that a node reports. */
+    public static final long MAX_QUEUE_MILLIS = 60_000;
+
+    /** The largest slowdown that a node reports. */
+    public static final int MAX_SLOWDOWN = 30;
+
+    /** The load of a node that keeps up, or does not report any. */
+    public static final Load NONE = new Load(0, 1);
+
+    /** Limits both values, so that no report can suspend a timeout indefinitely. */
+    public Load {
+        queueMillis = Math.max(0, Math.min(MAX_QUEUE_MILLIS, queueMillis));
+        slowdown = Math.max(1, Math.min(MAX_SLOWDOWN, slowdown));
+    }
+
+    Load max(Load other) {
+        return new Load(Math.max(queueMillis, other.queueMillis), Math.max(slowdown, other.slowdown));
+    }
+}

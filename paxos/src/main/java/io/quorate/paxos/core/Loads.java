@@ -1,0 +1,47 @@
+package io.quorate.paxos.core;
+
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import java.util.Map;
+
+/**
+ * What a node knows about its own load and that of its peers, and how much later an answer may therefore arrive. Only liveness depends on
+ * it.
+ *
+ * @param peers the reachable peers that have reported a load
+ */
+public record Loads(Load own, Map<PeerId, Load> peers) {
+    /** No node is behind. */
+    public static final Loads NONE = new Loads(Load.NONE, Map.of());
+
+    /** A message waits in a node's queue when it arrives, after its write, and before it leaves in a shared packet. */
+    private static final int WAITS_PER_NODE = 3;
+
+    public Loads {
+        peers = Map.copyOf(peers);
+    }
+
+    Load of(PeerId peer) {
+        return peers.getOrDefault(peer, Load.NONE);
+    }
+
+    Load highestOf(MemberSet configuration) {
+        Load highest = Load.NONE;
+        if (!peers.isEmpty()) {
+            for (Peer member : configuration.members()) {
+                highest = highest.max(of(member.id()));
+            }
+        }
+        return highest;
+    }
+
+    /**
+     * Returns the time to add to a timeout for an exchange between this node and another; zero if both keep up.
+     *
+     * @param slowedMillis the part of the timeout that grows with a shortage of CPU
+     */
+    long extraMillis(Load other, long slowedMillis) {
+        return (Math.max(own.slowdown(), other.slowdown()) - 1) * slowedMillis
+                + WAITS_PER_NODE * (own.queueMillis() + other.queueMillis());
+    }
+}
