@@ -21,6 +21,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -121,6 +122,24 @@ class SilentConnectionsTest {
         assertThat(forgotten).as("the client's and two followers' sockets").hasSizeGreaterThanOrEqualTo(3);
         awaitClosed(forgotten);
         writeEverywhere(1);
+
+        assertAClientKeepsItsConnectionsToPausedNodes();
+    }
+
+    private void assertAClientKeepsItsConnectionsToPausedNodes() {
+        long lost = client.statistics().connectionsLost();
+        List<CompletableFuture<Void>> pauses =
+                firewalls.stream().map(Firewall::hold).toList();
+        Bytes put = new KvCommand.Put(Bytes.utf8("key"), Bytes.EMPTY).encode();
+        CompletableFuture<AppendOutcome> waiting = client.shard(SHARD).append(put, PATIENCE);
+        Awaitility.await().atMost(PATIENCE).untilAsserted(() -> assertThat(
+                        client.shard(SHARD).appendAndWait(put, WriteConcern.MAJORITY, Duration.ofMillis(300)))
+                .asString()
+                .contains("may be overloaded or paused"));
+        pauses.forEach(pause -> pause.complete(null));
+
+        assertThat(waiting.join()).isInstanceOf(AppendOutcome.Committed.class);
+        assertThat(client.statistics().connectionsLost()).isEqualTo(lost);
     }
 
     /** The entry takes longer to each node than any silence may last. */

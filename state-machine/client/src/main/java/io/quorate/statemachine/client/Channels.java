@@ -4,6 +4,7 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.net.NodeAddress;
 import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.net.frames.FrameDialer;
+import io.quorate.statemachine.net.silence.ConnectionObserver;
 import io.quorate.statemachine.net.silence.ConnectionUse;
 import io.quorate.statemachine.net.silence.WatchedChannels;
 import io.quorate.statemachine.tls.FileKeyManager;
@@ -64,19 +65,19 @@ final class Channels {
         }
     }
 
-    /** @param onProgress runs on the event loop while bytes move to or from the node, also within a message */
-    ManagedChannel open(String address, Runnable onProgress) {
+    /** @param observer is called on the event loop */
+    ManagedChannel open(String address, ConnectionObserver observer) {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .eventLoopGroup(loop)
                 .channelType(NettyUtils.getSocketChannelClass(loop.parent()))
                 .directExecutor()
-                .intercept(new FrameDialer(loop, tls, MAX_RESPONSE_BYTES, onProgress))
+                .intercept(new FrameDialer(loop, tls, MAX_RESPONSE_BYTES, observer))
                 .intercept(interceptors.apply(address))
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(MAX_RESPONSE_BYTES)
                 .disableRetry();
-        WatchedChannels.watch(builder, tls, ConnectionUse.CLIENT, onProgress);
+        WatchedChannels.watch(builder, tls, ConnectionUse.CLIENT, observer);
         TokenHeader.attach(builder, token, tls.isPresent());
         return builder.build();
     }

@@ -26,7 +26,8 @@ import org.apache.ratis.grpc.GrpcTlsConfig;
  * @param stallAfter silence of a leader after which the other nodes are asked about it
  * @param minBackoff first wait after a refusal that may pass
  * @param maxBackoff longest wait
- * @param connectTimeout until a connection must be up, and the longest silence of a node that was asked for a sign of life
+ * @param connectTimeout until a connection must be up, and the longest silence of a node that was pinged. Only the default of 3 s
+ *     grows, up to 24 s, for a node that has just answered late
  * @param token identifies the client in place of a certificate; it needs TLS
  */
 public record ClientConfig(
@@ -47,6 +48,8 @@ public record ClientConfig(
     private static final int WINDOW = 1 << 15;
 
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration LONGEST_SILENCE = Duration.ofSeconds(24);
     private static final Duration LONGEST_TIMEOUT = Duration.ofDays(24);
 
     public ClientConfig {
@@ -134,7 +137,7 @@ public record ClientConfig(
                 Duration.ofMillis(250),
                 Duration.ofMillis(10),
                 Duration.ofMillis(250),
-                Duration.ofSeconds(3));
+                CONNECT_TIMEOUT);
     }
 
     /** The same, for one cluster alone: nodes of another are refused. */
@@ -207,6 +210,11 @@ public record ClientConfig(
      */
     public ClientConfig withToken(AccessToken newToken) {
         return with(cluster, tls, timeout, sessionTtl, Optional.of(newToken));
+    }
+
+    /** Returns the silence that is allowed to a node which has proved to be slow. */
+    Duration longestSilence() {
+        return connectTimeout.equals(CONNECT_TIMEOUT) ? LONGEST_SILENCE : connectTimeout;
     }
 
     WriterSettings writerSettings() {

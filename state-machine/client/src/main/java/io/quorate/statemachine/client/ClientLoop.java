@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -55,6 +56,7 @@ final class ClientLoop {
 
     // Owned by the loop.
     private final Map<String, NodeConnection> connections = new HashMap<>();
+    private final FailedDials failedDials;
     private final Set<ShardHandle> shards = new LinkedHashSet<>();
     private final Set<ShardHandle> toPump = new LinkedHashSet<>();
     private final Set<NodeConnection> toFlush = new LinkedHashSet<>();
@@ -72,6 +74,7 @@ final class ClientLoop {
         this.config = config;
         this.binding = new ClientBinding(config);
         this.admission = new Admission(config.maxOutstanding(), config.maxOutstandingBytes());
+        this.failedDials = new FailedDials(config.maxBackoff().toNanos(), new SplittableRandom());
         this.loop = loop;
         this.callbacks = callbacks;
         this.channels = new Channels(config, loop, address -> routing.interceptors(address, this::execute));
@@ -284,10 +287,16 @@ final class ClientLoop {
             return known;
         }
         NodeConnection connection = new NodeConnection(this, address, channels, now);
+        failedDials.forget(address);
         connections.put(address, connection);
         connection.start();
         mustFlush(connection);
         return connection;
+    }
+
+    /** Returns why a node could not be connected to a moment ago. A search takes that as its answer. */
+    Optional<String> recentFailure(String address) {
+        return failedDials.recent(address, now);
     }
 
     void connected(NodeConnection connection) {
@@ -305,14 +314,25 @@ final class ClientLoop {
             }
             return;
         }
-        LOG.debug("{}", cause);
         counters.connectionsLost.increment();
+        if (!connection.wasWelcomed()) {
+            failedDials.failed(connection.address(), cause, shards.size(), now);
+        }
+        unanswered(connection.address(), cause, groups);
+    }
+
+    /** Tells all shards not to wait for a node any longer, and that these requests get no answer. */
+    void unanswered(String address, String cause, Collection<InFlight.Group> groups) {
+        if (closing) {
+            return;
+        }
+        LOG.debug("{}", cause);
         refreshAtNanos = now; // The node may have been replaced.
         for (ShardHandle shard : List.copyOf(shards)) {
-            shard.lost(connection.address(), cause, groups);
+            shard.lost(address, cause, groups);
         }
         if (binding.isOpen()) {
-            binding.unreachable(connection.address());
+            binding.unreachable(address);
             bindIfDecided();
         }
     }
@@ -340,6 +360,7 @@ final class ClientLoop {
 
     /** Tells all shards that the node at an address gives this client no role. */
     void denied(String address, String why) {
+        failedDials.forget(address);
         if (!closing) {
             ShardEvent refusal =
                     new ShardEvent.LocateRefused(address, new Rejected(RejectReason.PERMISSION_DENIED, why));

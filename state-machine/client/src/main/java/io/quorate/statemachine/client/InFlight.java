@@ -5,9 +5,11 @@ import io.quorate.statemachine.client.core.Query;
 import io.quorate.wal.log.CorruptFormatException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 
@@ -22,6 +24,9 @@ final class InFlight {
         private final boolean[] answered;
         private int left;
 
+        /** Its shard was told that no answer will come. */
+        private boolean abandoned;
+
         private Group(long firstId, Optional<ShardHandle> shard, List<Append> appends, List<Query> queries) {
             this.firstId = firstId;
             this.shard = shard;
@@ -29,6 +34,10 @@ final class InFlight {
             this.queries = queries;
             this.left = Math.max(1, appends.size() + queries.size());
             this.answered = new boolean[left];
+        }
+
+        private boolean isQuestion() {
+            return appends.isEmpty() && queries.isEmpty();
         }
 
         boolean isOf(ShardHandle other) {
@@ -78,6 +87,7 @@ final class InFlight {
     }
 
     private final TreeMap<Long, Group> groups = new TreeMap<>();
+    private final Set<ShardHandle> locating = new HashSet<>();
     private long nextId = 1;
     private int requests;
     private long bytes;
@@ -108,7 +118,12 @@ final class InFlight {
 
     /** Returns the id of a question about a shard, or of a ping. */
     long addQuestion(Optional<ShardHandle> shard) {
+        shard.ifPresent(locating::add);
         return add(new Group(nextId, shard, List.of(), List.of()));
+    }
+
+    boolean isLocating(ShardHandle shard) {
+        return locating.contains(shard);
     }
 
     private long add(Group group) {
@@ -136,7 +151,9 @@ final class InFlight {
             int from = (int) at;
             int to = Math.min(group.answered.length, from + (count - done));
             take(group, from, to);
-            visitor.accept(new Answered(group, from, to), done);
+            if (!group.abandoned) {
+                visitor.accept(new Answered(group, from, to), done);
+            }
             done += to - from;
         }
     }
@@ -154,13 +171,26 @@ final class InFlight {
         requests -= to - from;
         if (group.left == 0) {
             groups.remove(group.firstId);
+            if (group.isQuestion()) {
+                group.shard.ifPresent(locating::remove);
+            }
         }
     }
 
-    /** Empties it; returns what was in it, in order. */
+    /** Returns the appends and queries that are still awaited, in order. Their answers are ignored, but they keep their room until then. */
+    Collection<Group> abandon() {
+        List<Group> awaited = groups.values().stream()
+                .filter(group -> !group.abandoned && !group.isQuestion())
+                .toList();
+        awaited.forEach(group -> group.abandoned = true);
+        return awaited;
+    }
+
+    /** Empties it; returns the appends and queries that were still awaited, in order. */
     Collection<Group> takeAll() {
-        List<Group> all = new ArrayList<>(groups.values());
+        Collection<Group> all = abandon();
         groups.clear();
+        locating.clear();
         requests = 0;
         bytes = 0;
         return all;

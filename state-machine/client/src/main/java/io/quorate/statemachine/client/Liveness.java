@@ -1,22 +1,54 @@
 package io.quorate.statemachine.client;
 
 /**
- * Whether a node is still there, and how far away it is. Pure: time is given. A connection on which nothing is heard is asked for a
- * sign of life; if none comes within the time allowed, it is dead.
+ * Judges whether a node still answers on a connection, and measures how far away it is. Pure: time is given. A quiet connection is pinged.
+ * If the answer is overdue, requests go elsewhere, but the connection stays while the node's host accepts connections: a new one would
+ * only wait in the same line.
  */
 final class Liveness {
     private static final long PING_NANOS = 1_000_000_000L;
 
-    private final long allowedNanos;
+    /** A longer time between two checks is a pause of this process, and not the node's silence. */
+    private static final long MAX_CHECK_GAP_NANOS = 500_000_000L;
+
+    private static final long GIVE_UP_NANOS = 60_000_000_000L;
+
+    /** The result of a check. */
+    enum Verdict {
+        WAIT,
+        /** Nothing should wait for this node any longer. It is repeated while the silence lasts. */
+        OVERDUE,
+        DEAD
+    }
+
+    private final long shortestNanos;
+    private final long longestNanos;
+
+    /** The silence that is allowed now. It grows when the node answers late, and shrinks when it answers promptly. */
+    private long allowedNanos;
+
     private boolean up;
-    private long heardNanos;
+    private boolean hostAccepts;
+    private boolean overdue;
+    private long checkedNanos;
+
+    /** For how long this process has waited for an answer without hearing anything, up to the last check. */
+    private long silenceNanos;
+
+    private long reportAfterNanos;
     private long pingedNanos;
     private boolean pinging;
     private long roundTripNanos = Long.MAX_VALUE;
 
-    Liveness(long allowedNanos, long now) {
-        this.allowedNanos = allowedNanos;
-        this.heardNanos = now;
+    /**
+     * @param shortestNanos the silence that is allowed to a node that has answered promptly
+     * @param longestNanos the most that is allowed to a node that has proved to be slow
+     */
+    Liveness(long shortestNanos, long longestNanos, long now) {
+        this.shortestNanos = shortestNanos;
+        this.longestNanos = longestNanos;
+        this.allowedNanos = shortestNanos;
+        this.checkedNanos = now;
         this.pingedNanos = now;
     }
 
@@ -28,18 +60,33 @@ final class Liveness {
         pingedNanos = now - PING_NANOS;
     }
 
+    void hostAccepts(boolean accepts) {
+        hostAccepts = accepts;
+    }
+
     void heard(long now) {
-        heardNanos = now;
+        if (silenceNanos > allowedNanos / 2) {
+            allowedNanos = Math.min(longestNanos, 2 * allowedNanos);
+        }
+        overdue = false;
+        silenceNanos = 0;
+        checkedNanos = now;
     }
 
     void pong(long now) {
+        if (!pinging) {
+            return;
+        }
         pinging = false;
         long measured = now - pingedNanos;
+        if (measured < shortestNanos / 8) {
+            allowedNanos = Math.max(shortestNanos, allowedNanos - allowedNanos / 4);
+        }
         roundTripNanos =
                 roundTripNanos == Long.MAX_VALUE ? measured : roundTripNanos - roundTripNanos / 4 + measured / 4;
     }
 
-    /** True if the node must be asked for a sign of life now, which then counts as done. */
+    /** True if the node must be pinged now, which then counts as done. */
     boolean mustPing(long now, boolean busy) {
         long every = busy ? PING_NANOS : 5 * PING_NANOS;
         if (pinging || now - pingedNanos < every) {
@@ -50,16 +97,31 @@ final class Liveness {
         return true;
     }
 
-    /** True if nothing was heard for too long although something was due. */
-    boolean isDead(long now) {
-        if (!up) {
-            return now - heardNanos > allowedNanos;
+    /** Called several times a second, before {@link #mustPing}. */
+    Verdict check(long now) {
+        long elapsed = Math.min(MAX_CHECK_GAP_NANOS, now - checkedNanos);
+        checkedNanos = now;
+        if (up && !pinging) {
+            return Verdict.WAIT;
         }
-        return pinging && now - pingedNanos > allowedNanos && now - heardNanos > allowedNanos;
+        silenceNanos += elapsed;
+        if (!hostAccepts && silenceNanos > shortestNanos || silenceNanos > Math.max(GIVE_UP_NANOS, allowedNanos)) {
+            return Verdict.DEAD;
+        }
+        if (silenceNanos <= (overdue ? reportAfterNanos : allowedNanos)) {
+            return Verdict.WAIT;
+        }
+        overdue = true;
+        reportAfterNanos = silenceNanos + shortestNanos;
+        return Verdict.OVERDUE;
     }
 
-    /** Smoothed round trip; {@link Long#MAX_VALUE} until measured. */
+    boolean isOverdue() {
+        return overdue;
+    }
+
+    /** Smoothed round trip; {@link Long#MAX_VALUE} until measured, and while an answer is overdue. */
     long roundTripNanos() {
-        return roundTripNanos;
+        return overdue ? Long.MAX_VALUE : roundTripNanos;
     }
 }

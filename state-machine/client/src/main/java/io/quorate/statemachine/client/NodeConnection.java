@@ -4,6 +4,7 @@ import io.quorate.statemachine.client.core.Append;
 import io.quorate.statemachine.client.core.Query;
 import io.quorate.statemachine.net.ConnectionProblem;
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.net.silence.ConnectionObserver;
 import io.quorate.statemachine.wire.ClientRequest;
 import io.quorate.statemachine.wire.RequestCodec;
 import io.quorate.statemachine.wire.ResponseCodec;
@@ -30,7 +31,7 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  *
  * <p>Owned by the client's thread, on which the transport calls back, too.
  */
-final class NodeConnection extends ClientCall.Listener<WireMessage> {
+final class NodeConnection extends ClientCall.Listener<WireMessage> implements ConnectionObserver {
     /** Requests of one message are at most so many bytes, unless a single one is larger. */
     static final int MAX_MESSAGE_BYTES = 256 << 10;
 
@@ -60,18 +61,27 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
     NodeConnection(ClientLoop loop, String address, Channels channels, long now) {
         this.loop = loop;
         this.address = address;
-        this.liveness = new Liveness(loop.config().connectTimeout().toNanos(), now);
-        this.channel = channels.open(address, this::progressed);
+        this.liveness = new Liveness(
+                loop.config().connectTimeout().toNanos(),
+                loop.config().longestSilence().toNanos(),
+                now);
+        this.channel = channels.open(address, this);
         this.call = channel.newCall(QuorateMethods.STREAM, CallOptions.DEFAULT);
         gathered.add(new ClientRequest.Hello(
                 ClientRequest.Hello.REVISIONS, loop.binding().cluster()));
     }
 
     /** On a slow link, a ping or its answer waits behind large messages. */
-    private void progressed() {
+    @Override
+    public void progressed() {
         if (isUp()) {
             liveness.heard(System.nanoTime());
         }
+    }
+
+    @Override
+    public void hostAccepts(boolean accepts) {
+        liveness.hostAccepts(accepts);
     }
 
     void start() {
@@ -92,6 +102,10 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
         return welcome.isPresent() && !closed;
     }
 
+    boolean wasWelcomed() {
+        return welcome.isPresent();
+    }
+
     long roundTripNanos() {
         return liveness.roundTripNanos();
     }
@@ -103,7 +117,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
 
     /** True if requests can be given to it now. */
     boolean canTake() {
-        if (!isUp() || inFlight.bytes() >= welcome.get().maxBytes()) {
+        if (!isUp() || liveness.isOverdue() || inFlight.bytes() >= welcome.get().maxBytes()) {
             return false;
         }
         if (gatheredBytes >= MAX_MESSAGE_BYTES || gatheredRequests >= MAX_MESSAGE_REQUESTS) {
@@ -220,8 +234,16 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
                 : consistency;
     }
 
+    /** Asks where a shard is, unless that question is still open. The questions of all shards that are due now share a message. */
     void locate(ShardHandle shard) {
-        gather(new ClientRequest.Locate(inFlight.addQuestion(Optional.of(shard)), shard.id()), 1, 0);
+        if (inFlight.isLocating(shard)) {
+            return;
+        }
+        if (gathered.isEmpty()) {
+            loop.later(() -> loop.mustFlush(this));
+        }
+        gathered.add(new ClientRequest.Locate(inFlight.addQuestion(Optional.of(shard)), shard.id()));
+        gatheredRequests++;
     }
 
     /** Sends what was gathered. Before the node's welcome that is the greeting and questions only. */
@@ -318,9 +340,20 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
 
     /** Looks after the connection; called now and then. */
     void tick(long now) {
-        if (liveness.isDead(now)) {
+        Liveness.Verdict verdict = liveness.check(now);
+        if (verdict == Liveness.Verdict.DEAD) {
             lose("node " + address + (isUp() ? " is silent" : " cannot be reached in time"));
-        } else if (isUp() && !finished && liveness.mustPing(now, inFlight.requests() > 0)) {
+            return;
+        }
+        boolean overdue = verdict == Liveness.Verdict.OVERDUE;
+        if (overdue) {
+            loop.unanswered(
+                    address,
+                    "node " + address + " accepts connections but is silent, so it may be overloaded or paused",
+                    inFlight.abandon());
+        }
+        // The transport checks a client's connection only after a write, so an overdue one gets further pings.
+        if (isUp() && !finished && (overdue || liveness.mustPing(now, inFlight.requests() > 0))) {
             gather(new ClientRequest.Ping(inFlight.addQuestion(Optional.empty())), 1, 0);
         }
     }
@@ -349,7 +382,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> {
 
     /** Ends the stream in order, after what was gathered; at once if the node has not been reached. */
     void finish() {
-        if (!isUp()) {
+        if (!isUp() || liveness.isOverdue()) {
             lose("the client is closed");
         } else if (!finished) {
             flush();

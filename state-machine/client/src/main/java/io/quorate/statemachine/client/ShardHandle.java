@@ -291,8 +291,12 @@ final class ShardHandle implements ShardClient {
 
     private void locate(String address) {
         Optional<String> mix = loop.binding().mix();
+        Optional<String> failure = loop.recentFailure(address);
         if (mix.isPresent()) {
             loop.later(() -> wrongCluster(address, mix.get()));
+        } else if (failure.isPresent()) {
+            Rejected unreachable = new Rejected(RejectReason.UNAVAILABLE, failure.get());
+            loop.later(() -> step(new ShardEvent.LocateRefused(address, unreachable)));
         } else {
             loop.connect(address).locate(this);
         }

@@ -6,7 +6,9 @@ import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.TokenHeader;
 import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
+import io.quorate.statemachine.net.silence.ConnectionObserver;
 import io.quorate.statemachine.net.silence.ConnectionUse;
+import io.quorate.statemachine.net.silence.PatientChannel;
 import io.quorate.statemachine.net.silence.WatchedChannels;
 import io.quorate.statemachine.transport.ControlStreams;
 import io.quorate.statemachine.transport.EngineTransport;
@@ -174,32 +176,38 @@ public final class GrpcWiring {
 
     /** The same for a caller that may have a token. */
     public static ManagedChannel connect(String address, Optional<TlsFiles> tls, Optional<AccessToken> token) {
-        return builder(address, tls, token, ConnectionUse.CALLS).build();
+        return new PatientChannel(observer ->
+                builder(address, tls, token, ConnectionUse.CALLS, observer).build());
     }
 
     /** Returns a channel for the host's calls to a peer and its engines' streams. A failure to connect means that the peer has ended. */
     static ManagedChannel connectToPeer(String address, Optional<TlsFiles> tls, List<ClientInterceptor> interceptors) {
-        return builder(address, tls, Optional.empty(), ConnectionUse.CRASH_DETECTION)
-                .intercept(interceptors)
-                .build();
+        return new PatientChannel(
+                observer -> builder(address, tls, Optional.empty(), ConnectionUse.CRASH_DETECTION, observer)
+                        .intercept(interceptors)
+                        .build());
     }
 
     /** Returns a channel for Ratis, which repeats requests itself. */
     static ManagedChannel connectForRatis(String address, Optional<TlsFiles> tls) {
-        return builder(address, tls, Optional.empty(), ConnectionUse.RAFT)
+        return builder(address, tls, Optional.empty(), ConnectionUse.RAFT, () -> {})
                 .disableRetry()
                 .build();
     }
 
     private static NettyChannelBuilder builder(
-            String address, Optional<TlsFiles> tls, Optional<AccessToken> token, ConnectionUse use) {
+            String address,
+            Optional<TlsFiles> tls,
+            Optional<AccessToken> token,
+            ConnectionUse use,
+            ConnectionObserver observer) {
         NettyChannelBuilder builder = NodeAddress.parse(address)
                 .channel()
                 .maxInboundMessageSize(MAX_MESSAGE_BYTES)
                 .flowControlWindow(FLOW_CONTROL_BYTES)
                 .intercept(DETACHED);
         TokenHeader.attach(builder, token, tls.isPresent());
-        return WatchedChannels.watch(builder, tls.map(GrpcWiring::ofClient), use, () -> {});
+        return WatchedChannels.watch(builder, tls.map(GrpcWiring::ofClient), use, observer);
     }
 
     private static SslContext ofClient(TlsFiles files) {

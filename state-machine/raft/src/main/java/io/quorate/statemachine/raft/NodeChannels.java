@@ -35,7 +35,8 @@ public final class NodeChannels implements AutoCloseable {
 
     /**
      * After a call to it failed. A node that was away for long is not to be away for longer: the next call goes over a new connection, and
-     * waits neither for the transport's next attempt, up to two minutes, nor for what a cut has stalled.
+     * waits neither for the transport's next attempt, up to two minutes, nor for what a cut has stalled. A node that is only slow keeps its
+     * connection (see {@code PatientChannel}).
      */
     public void reconnect(String address) {
         to(address).enterIdle();

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 /**
  * A node's {@link PeerTransport} for each of its engines. An engine has one stream to each destination. A broken stream is replaced by
  * the first message after a short backoff, always on a fresh connection. A stream counts as broken also if the other node acknowledges
- * nothing for three seconds, because TCP may take minutes to notice a cut or its end.
+ * nothing for three seconds, because TCP may take minutes to notice a cut or its end. A node that is only slow gets ten times as long.
  *
  * <p>Thread-safe. One thread, started at first use, opens and checks connections; messages on a stream do not pass through it.
  */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.transport;
 
+import io.quorate.statemachine.net.silence.PatientChannel;
 import io.quorate.statemachine.transport.EngineMethods.Frame;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.retry.Backoff;
@@ -100,21 +101,34 @@ final class OutboundStream extends ClientCall.Listener<Bytes> {
 
     /** Pings a silent peer and breaks a stalled stream. Returns false if the stream is idle and should be closed. */
     boolean check() {
+        int silent;
         boolean stalled;
         synchronized (this) {
             if (++idleChecks > limits.idleChecks()) {
                 return false;
             }
-            stalled = !ended && ++silentChecks > limits.stallChecks();
+            silent = ++silentChecks;
+            stalled = !ended && silent > limits.stallChecks() && silent > limits.stallChecks() * patience();
             if (accepted && !ended && silentChecks >= PING_CHECKS) {
                 call.sendMessage(Frame.PING);
             }
         }
         if (stalled) {
-            long millis = limits.check().multipliedBy(limits.stallChecks()).toMillis();
+            long millis = limits.check().multipliedBy(silent - 1L).toMillis();
             fail(Status.UNAVAILABLE.withDescription("no answer for " + millis + " ms"));
         }
         return true;
+    }
+
+    /** While the node's host accepts connections, the node is slow or paused, and breaking the stream would only lose its messages. */
+    private int patience() {
+        if (!(channel instanceof PatientChannel watched)) {
+            return 1;
+        }
+        if (watched.isEstablished()) {
+            return TransportLimits.SLOW_PEER_FACTOR;
+        }
+        return watched.isInHandshake() ? 2 : 1;
     }
 
     @Override

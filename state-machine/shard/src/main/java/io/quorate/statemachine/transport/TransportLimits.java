@@ -11,5 +11,8 @@ import java.time.Duration;
  * @param queuedBytes a stream takes no further message while so many bytes wait
  */
 record TransportLimits(Duration check, int stallChecks, int idleChecks, int queuedBytes) {
+    /** A peer whose host still accepts connections may be silent for this many times {@link #stallChecks}. */
+    static final int SLOW_PEER_FACTOR = 10;
+
     static final TransportLimits DEFAULT = new TransportLimits(Duration.ofMillis(250), 12, 240, 32 << 20);
 }

@@ -92,6 +92,9 @@ final class LeaderSearch {
     private boolean asking;
     private long askAtNanos;
     private long askingSinceNanos;
+
+    /** Until when the pace that all shards share holds back the next doubt; empty before the first round. */
+    private OptionalLong pacedNanos = OptionalLong.empty();
     /** Rounds of questions since the leader last proved to be one. */
     private int rounds;
 
@@ -135,7 +138,12 @@ final class LeaderSearch {
 
     /** Asks all nodes whether the leader still is the one, and goes on following it meanwhile. */
     void doubt(long now) {
+        boolean begins = !asking && leader.isPresent();
         ask(now);
+        // A slow leader ends each search by answering, and is doubted again at once.
+        if (begins && pacedNanos.isPresent() && pacedNanos.getAsLong() - askAtNanos > 0) {
+            askAtNanos = pacedNanos.getAsLong();
+        }
     }
 
     /** Asks no more. */
@@ -183,7 +191,9 @@ final class LeaderSearch {
         if (!asking || askAtNanos - now > 0) {
             return List.of();
         }
-        askAtNanos = now + Math.max(waitNanos(rounds), cluster.pace().reserve(now));
+        long paced = cluster.pace().reserve(now, now - askingSinceNanos);
+        pacedNanos = OptionalLong.of(now + paced);
+        askAtNanos = now + Math.max(waitNanos(rounds), paced);
         rounds++;
         if (isDeserted(now)) {
             cluster.newestFirst().forEach(this::learn);
@@ -396,6 +406,7 @@ final class LeaderSearch {
                 .map(node -> node.message)
                 .toList();
         boolean served = nodes.values().stream().anyMatch(node -> node.standing == Standing.SERVES);
+
         if (unreachable.isEmpty()) {
             return served
                     ? "; the shard has no leader that could be found: see 'status' for its members"
@@ -404,7 +415,7 @@ final class LeaderSearch {
         // where a member answers, addresses and TLS are right, and others are down
         return "; no leader was found: " + String.join("; ", unreachable)
                 + (served
-                        ? "; if a majority is permanently lost, see 'quorate recover --help'"
+                        ? "; 'quorate status' shows whether these nodes are down, or only slow"
                         : ". Are these the addresses of the nodes, do the nodes run, and do TLS settings agree?");
     }
 

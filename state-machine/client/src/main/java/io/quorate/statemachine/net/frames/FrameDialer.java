@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.frames;
 
+import io.quorate.statemachine.net.silence.ConnectionObserver;
 import io.quorate.statemachine.net.silence.ConnectionUse;
 import java.net.SocketAddress;
 import java.nio.charset.StandardCharsets;
@@ -31,16 +32,16 @@ public final class FrameDialer implements ClientInterceptor {
     private final Optional<SslContext> tls;
     private final int maxMessageBytes;
     private final ConnectionUse use;
-    private final Runnable onProgress;
+    private final ConnectionObserver observer;
 
     /**
      * Creates a client's dialer.
      *
      * @param loop a NIO event loop, which calls the listeners of the streams that have moved
-     * @param onProgress runs on that loop while bytes move on a socket
+     * @param observer is called on that loop
      */
-    public FrameDialer(EventLoop loop, Optional<SslContext> tls, int maxMessageBytes, Runnable onProgress) {
-        this(channel -> Optional.of(loop), tls, maxMessageBytes, ConnectionUse.CLIENT, onProgress);
+    public FrameDialer(EventLoop loop, Optional<SslContext> tls, int maxMessageBytes, ConnectionObserver observer) {
+        this(channel -> Optional.of(loop), tls, maxMessageBytes, ConnectionUse.CLIENT, observer);
     }
 
     FrameDialer(Function<NioSocketChannel, Optional<EventLoop>> loops, Optional<SslContext> tls, int maxMessageBytes) {
@@ -52,16 +53,16 @@ public final class FrameDialer implements ClientInterceptor {
             Optional<SslContext> tls,
             int maxMessageBytes,
             ConnectionUse use,
-            Runnable onProgress) {
+            ConnectionObserver observer) {
         this.use = use;
-        this.onProgress = onProgress;
+        this.observer = observer;
         this.loops = loops;
         this.tls = tls;
         this.maxMessageBytes = maxMessageBytes;
     }
 
     void watch(FrameSocket socket) {
-        socket.watch(use, onProgress);
+        socket.watch(use, observer);
     }
 
     int maxMessageBytes() {

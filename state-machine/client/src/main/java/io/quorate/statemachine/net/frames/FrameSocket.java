@@ -1,5 +1,6 @@
 package io.quorate.statemachine.net.frames;
 
+import io.quorate.statemachine.net.silence.ConnectionObserver;
 import io.quorate.statemachine.net.silence.ConnectionUse;
 import io.quorate.statemachine.net.silence.ProgressReports;
 import io.quorate.statemachine.net.silence.SilenceWatch;
@@ -106,8 +107,8 @@ final class FrameSocket extends ChannelInboundHandlerAdapter implements Wire {
     }
 
     /** Makes the caller's end close this socket when it falls silent. */
-    void watch(ConnectionUse use, Runnable onProgress) {
-        SilenceWatch watch = new SilenceWatch(use, this, onProgress);
+    void watch(ConnectionUse use, ConnectionObserver observer) {
+        SilenceWatch watch = new SilenceWatch(use, this, observer);
         watch.peerReportsProgress();
         channel.pipeline().addFirst(watch);
         awaitsFirstPing = false;

@@ -19,6 +19,11 @@ final class SilenceDetector {
     private static final long MAX_BACKLOG_BYTES = 8 << 20;
     private static final int MAX_GRACE_CHECKS = 8;
 
+    private static final int MAX_PATIENCE_CHECKS = 60;
+
+    /** The patience shrinks by one check after so many checks. */
+    private static final int PATIENCE_DECAY_CHECKS = 2;
+
     /** What the connection's owner must do after a check. */
     enum Step {
         WAIT,
@@ -39,6 +44,11 @@ final class SilenceDetector {
     /** An estimate of the bytes that a slow link has not delivered yet. */
     private long backlogBytes;
 
+    /** No trial ends a shorter silence, because the node has recently answered on this connection after half as long. */
+    private int patienceChecks;
+
+    private int checks;
+
     // The following fields describe the present silence. The last two are 0 until they are known.
     private int quietChecks;
     private int transferChecks;
@@ -57,6 +67,9 @@ final class SilenceDetector {
     /** Notes that bytes have arrived. Returns false if they may be only the answer to a probe. */
     boolean read(long writtenBytes) {
         boolean unasked = quietChecks < use.probeChecks();
+        if (quietChecks >= use.suspectChecks()) {
+            patienceChecks = Math.max(patienceChecks, Math.min(MAX_PATIENCE_CHECKS, 2 * quietChecks));
+        }
         everRead = true;
         readSinceCheck = true;
         writtenAtRead = writtenBytes;
@@ -80,6 +93,9 @@ final class SilenceDetector {
         writtenAtCheck = writtenBytes;
         boolean quiet = !readSinceCheck && expectsAnswer(writtenBytes);
         readSinceCheck = false;
+        if (quietChecks < use.suspectChecks() && patienceChecks > 0 && ++checks % PATIENCE_DECAY_CHECKS == 0) {
+            patienceChecks--;
+        }
         if (!quiet) {
             return Step.WAIT;
         }
@@ -105,14 +121,18 @@ final class SilenceDetector {
         return switch (use) {
             case RAFT, CALLS -> true;
             case CRASH_DETECTION -> everRead;
-            case CLIENT -> everRead && writtenBytes > writtenAtRead;
+            case CLIENT -> !everRead || writtenBytes > writtenAtRead;
         };
     }
 
-    /** If the new connection had to wait, the link is congested or the node was paused, and the old one gets twice as long. */
+    /**
+     * If the new connection had to wait, the link is congested or the node was paused, and the old one gets twice as long. A handshake
+     * always gets the longest grace, because it takes much more work than the trial does.
+     */
     void trialEnded(boolean answered) {
         if (inTrial && answered) {
-            closeAt = quietChecks + 1 + Math.min(MAX_GRACE_CHECKS, 2 * (quietChecks - firstTrialAt));
+            int grace = everRead ? Math.min(MAX_GRACE_CHECKS, 2 * (quietChecks - firstTrialAt)) : MAX_GRACE_CHECKS;
+            closeAt = Math.max(patienceChecks, quietChecks + 1 + grace);
         }
         inTrial = false;
     }

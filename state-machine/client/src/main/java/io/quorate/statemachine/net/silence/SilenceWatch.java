@@ -22,17 +22,17 @@ public final class SilenceWatch extends ChannelDuplexHandler {
 
     private final SilenceDetector silence;
     private final Wire wire;
-    private final Runnable onProgress;
+    private final ConnectionObserver observer;
     private SocketAddress remote;
     private Future<?> checks = CompletableFuture.completedFuture(null);
     private CompletableFuture<Boolean> trial = CompletableFuture.completedFuture(false);
     private boolean progressed;
+    private boolean hostAccepts;
 
-    /** @param onProgress runs after each check that found bytes moving, other than those of probes */
-    public SilenceWatch(ConnectionUse use, Wire wire, Runnable onProgress) {
+    public SilenceWatch(ConnectionUse use, Wire wire, ConnectionObserver observer) {
         this.silence = new SilenceDetector(use);
         this.wire = wire;
-        this.onProgress = onProgress;
+        this.observer = observer;
     }
 
     /** Notes that the other end sends {@link ProgressReports}, so that a large message no longer excuses a long silence. */
@@ -50,7 +50,19 @@ public final class SilenceWatch extends ChannelDuplexHandler {
     @Override
     public void connect(ChannelHandlerContext context, SocketAddress to, SocketAddress from, ChannelPromise promise) {
         start(context, to);
+        noteHost(false);
         context.connect(to, from, promise);
+    }
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        noteHost(true);
+        context.fireChannelActive();
+    }
+
+    private void noteHost(boolean accepts) {
+        hostAccepts = accepts;
+        observer.hostAccepts(accepts);
     }
 
     private void start(ChannelHandlerContext context, SocketAddress address) {
@@ -75,6 +87,9 @@ public final class SilenceWatch extends ChannelDuplexHandler {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         progressed |= silence.read(wire.writtenBytes());
+        if (!hostAccepts) {
+            noteHost(true);
+        }
         abandonTrial();
         context.fireChannelRead(message);
     }
@@ -95,14 +110,14 @@ public final class SilenceWatch extends ChannelDuplexHandler {
         if (step == SilenceDetector.Step.PROBE) {
             wire.signal();
         } else if (step == SilenceDetector.Step.START_TRIAL) {
-            trial = TrialConnection.open(context.channel(), remote);
+            trial = TrialConnection.open(context.channel(), remote, this::noteHost);
             trial.thenAccept(silence::trialEnded);
         } else if (step == SilenceDetector.Step.CLOSE) {
             close(context);
         }
         if (progressed) {
             progressed = false;
-            onProgress.run();
+            observer.progressed();
         }
     }
 

@@ -4,6 +4,7 @@ import java.net.ConnectException;
 import java.net.SocketAddress;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
 import org.apache.ratis.thirdparty.io.netty.channel.Channel;
 import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
@@ -26,8 +27,12 @@ final class TrialConnection extends ChannelInboundHandlerAdapter {
 
     private TrialConnection() {}
 
-    /** Returns a future that completes on the event loop of {@code like}. Cancelling it closes the connection. */
-    static CompletableFuture<Boolean> open(Channel like, SocketAddress remote) {
+    /**
+     * Returns a future that completes on the event loop of {@code like}. Cancelling it closes the connection.
+     *
+     * @param accepted is told before that whether the host has accepted the connection
+     */
+    static CompletableFuture<Boolean> open(Channel like, SocketAddress remote, Consumer<Boolean> accepted) {
         TrialConnection trial = new TrialConnection();
         ChannelFuture connect = new Bootstrap()
                 .group(like.eventLoop())
@@ -36,6 +41,9 @@ final class TrialConnection extends ChannelInboundHandlerAdapter {
                 .handler(trial)
                 .connect(remote);
         connect.addListener(done -> {
+            if (!trial.answered.isCancelled()) {
+                accepted.accept(done.isSuccess());
+            }
             if (!done.isSuccess()) {
                 trial.answered.complete(isRefusal(done.cause()));
             }

@@ -27,17 +27,15 @@ public final class WatchedChannels {
 
     /**
      * Sets the channel's security, in place of {@code sslContext} or {@code usePlaintext}, together with the watch.
-     *
-     * @param onProgress see {@link SilenceWatch}
      */
     public static NettyChannelBuilder watch(
-            NettyChannelBuilder channel, Optional<SslContext> tls, ConnectionUse use, Runnable onProgress) {
+            NettyChannelBuilder channel, Optional<SslContext> tls, ConnectionUse use, ConnectionObserver observer) {
         InternalNettyChannelBuilder.setProtocolNegotiatorFactory(
                 channel,
                 () -> new Negotiator(
                         tls.map(WatchedChannels::tls).orElseGet(InternalProtocolNegotiators::plaintext),
                         use,
-                        onProgress));
+                        observer));
         return channel;
     }
 
@@ -51,7 +49,7 @@ public final class WatchedChannels {
                 null);
     }
 
-    private record Negotiator(ProtocolNegotiator security, ConnectionUse use, Runnable onProgress)
+    private record Negotiator(ProtocolNegotiator security, ConnectionUse use, ConnectionObserver observer)
             implements ProtocolNegotiator {
         @Override
         public AsciiString scheme() {
@@ -61,7 +59,7 @@ public final class WatchedChannels {
         @Override
         public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
             Prober prober = new Prober();
-            SilenceWatch watch = new SilenceWatch(use, prober, onProgress);
+            SilenceWatch watch = new SilenceWatch(use, prober, observer);
             noteReports(http2.decoder(), watch);
             ChannelHandler negotiation = security.newHandler(http2);
             return new ChannelInboundHandlerAdapter() {

@@ -10,11 +10,14 @@ import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.retry.Backoff;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
@@ -58,7 +61,7 @@ class LeaderSearchTest {
         search.located(NODE, NOBODY_LEADS, 0);
         assertThat(search.trouble())
                 .contains("no leader was found", "127.0.0.1:2: refused")
-                .doesNotContain("TLS");
+                .doesNotContain("TLS", "recover");
     }
 
     /** Returns a leader's answer as it arrives over the wire. */
@@ -122,5 +125,41 @@ class LeaderSearchTest {
         search.lost(NODE, "refused", 1_000 * MILLI);
 
         assertThat(search.due(2_000 * MILLI)).containsExactly(NODE, "other:1");
+    }
+
+    /** The rounds of questions of each of 1,000 searches in the second half of a minute. */
+    private static int[] roundsOfManyShards(Location answer, BiConsumer<LeaderSearch, Long> everyQuarterSecond) {
+        KnownAddresses cluster = new KnownAddresses();
+        Random random = new Random(1);
+        List<LeaderSearch> searches = Stream.generate(
+                        () -> new LeaderSearch(List.of(NODE), cluster, new Backoff(10 * MILLI, 250 * MILLI), random))
+                .limit(1_000)
+                .toList();
+        int[] rounds = new int[searches.size()];
+        for (long millis = 0; millis < 60_000; millis += 25) {
+            for (int shard = 0; shard < rounds.length; shard++) {
+                LeaderSearch search = searches.get(shard);
+                if (millis % 250 == 0) {
+                    everyQuarterSecond.accept(search, millis * MILLI);
+                }
+                if (!search.due(millis * MILLI).isEmpty()) {
+                    rounds[shard] += millis >= 30_000 ? 1 : 0;
+                    search.located(NODE, answer, millis * MILLI);
+                }
+            }
+        }
+        return rounds;
+    }
+
+    @Example
+    void aThousandShardsWithoutLeadersEachAskAboutEveryFourSeconds() {
+        assertThat(Arrays.stream(roundsOfManyShards(NOBODY_LEADS, LeaderSearch::want)))
+                .allMatch(rounds -> rounds >= 7 && rounds <= 9);
+    }
+
+    @Example
+    void aThousandSlowLeadersAreDoubtedAtTheSharedPace() {
+        assertThat(Arrays.stream(roundsOfManyShards(leads(1, 1), LeaderSearch::doubt)))
+                .allMatch(rounds -> rounds >= 14 && rounds <= 18);
     }
 }

@@ -112,4 +112,31 @@ class SilenceDetectorTest {
         checksUntil(Step.PROBE);
         assertThat(silence.read(written)).isFalse();
     }
+
+    @Test
+    void aConnectionThatHasJustAnsweredLateOutlastsATrialButNotForLong() {
+        answered(ConnectionUse.CALLS);
+        steps(20);
+        silence.read(written);
+        checksUntil(Step.START_TRIAL);
+        silence.trialEnded(true);
+        assertThat(steps(20)).isEmpty();
+
+        for (int check = 0; check < 120; check++) {
+            silence.read(written);
+            silence.check(written);
+        }
+        checksUntil(Step.START_TRIAL);
+        silence.trialEnded(true);
+        assertThat(checksUntil(Step.CLOSE)).isOne();
+    }
+
+    @Test
+    void aClientsHandshakeIsWatchedAndGetsTheLongestGrace() {
+        silence = new SilenceDetector(ConnectionUse.CLIENT);
+        checksUntil(Step.START_TRIAL);
+        silence.trialEnded(true);
+
+        assertThat(checksUntil(Step.CLOSE)).isEqualTo(9);
+    }
 }

@@ -29,6 +29,7 @@ import org.apache.ratis.thirdparty.io.grpc.CallOptions;
 import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientStreamTracer;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
+import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.StatusRuntimeException;
 import org.apache.ratis.thirdparty.io.grpc.stub.ClientCalls;
 
@@ -141,6 +142,11 @@ public final class AdminClient implements AutoCloseable {
                     error, "node at " + address + " does not answer '" + operation + "': " + problem.text(), e);
         }
         return contentOf(AdminReply.decode(answer.joined()));
+    }
+
+    /** Returns whether a call failed because its time ran out, rather than because its connection was refused or broke. */
+    static boolean isTimeout(Throwable failure) {
+        return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
 
     private static Bytes contentOf(AdminReply reply) {

@@ -77,7 +77,7 @@ public final class ClusterCalls implements AutoCloseable {
     /** Asks for statuses: one thread a node, since a node that has not answered yet is not asked again. */
     private final ExecutorService asking;
 
-    private final Map<String, CompletableFuture<NodeStatus>> questions = new ConcurrentHashMap<>();
+    private final SharedQuestions<NodeStatus> questions = new SharedQuestions<>();
     /** Nodes that answered before: asked together with the seeds. */
     private final Set<String> known = ConcurrentHashMap.newKeySet();
     /** All that nodes have named. They are asked only if none of the others answers, because many may have been removed. */
@@ -249,10 +249,11 @@ public final class ClusterCalls implements AutoCloseable {
 
     private CompletableFuture<NodeStatus> askStatus(String address, StatusRequest wanted) {
         Duration step = patience.compareTo(STEP) < 0 ? patience : STEP;
-        questions.values().removeIf(CompletableFuture::isDone);
-        return questions.computeIfAbsent(
+        return questions.ask(
                 address + wanted.shard(),
-                question -> askAsync(() -> client.call(address, StatusRequest.STATUS, wanted, step)));
+                address,
+                step,
+                timeout -> askAsync(() -> client.call(address, StatusRequest.STATUS, wanted, timeout)));
     }
 
     private List<String> starts() {
@@ -389,9 +390,17 @@ public final class ClusterCalls implements AutoCloseable {
         return new AdminException(
                 "NO_LEADER",
                 "shard " + shard + " has no leader that can be reached, asked " + asked + silent
-                        + (walk.silent().isEmpty()
-                                ? ""
-                                : "; if a majority is permanently lost, see 'quorate recover --help'"));
+                        + advice(walk.silent().values()));
+    }
+
+    /** A node that did not answer in time may be only slow, so that is no reason to think of a recovery. */
+    private static String advice(Collection<AdminException> failures) {
+        if (failures.isEmpty()) {
+            return "";
+        }
+        return failures.stream().anyMatch(AdminClient::isTimeout)
+                ? "; 'quorate status' shows whether these nodes are down, or only slow"
+                : "; if a majority is permanently lost, see 'quorate recover --help'";
     }
 
     /** What the nodes that can be found say is wrong with a shard. */
