@@ -35,7 +35,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -121,7 +120,8 @@ class SqliteShardTest {
                     .contains("quorate shards upgrade db"));
         }
         admin.removePeer(SHARD, new NodeId("n3"));
-        admin.typed().upgradeShard(SHARD, OptionalInt.empty(), false);
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() -> admin.typed().surveyVersions(SHARD).versions().featureLevel() > 1);
         admin.addPeer(SHARD, nodes.address("n4"), Role.WITNESS);
         assertRows(SHARD, "n1 n2");
         assertThat(directory.resolve("n4/live/" + admin.find(SHARD).groupId()))

@@ -21,6 +21,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -130,6 +131,34 @@ class UpgradeTest {
                         3,
                         SuiteEngine.consensus());
                 assertThat(applyVersion(admin, shard)).isEqualTo(2);
+            }
+        }
+    }
+
+    @Test
+    void aShardThatWasCreatedWithoutAMemberGetsTheVersionsOfThatTimeOnceItIsBack() throws IOException {
+        ShardId mixed = new ShardId("mixed");
+        ShardId fresh = new ShardId("fresh");
+        try (LocalCluster nodes =
+                LocalCluster.embedded(directory, node -> new VersionedCounter(builds.getOrDefault(node, Build.NEW)))) {
+            builds.put("n2", Build.OLD);
+            nodes.startAll(3);
+            try (ClusterAdmin admin = nodes.admin()) {
+                admin.init(3);
+                nodes.stop("n3");
+                admin.createShard(mixed, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
+                builds.remove("n2");
+                nodes.stop("n2");
+                nodes.start("n2");
+                admin.createShard(fresh, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
+                assertThat(admin.typed().surveyVersions(fresh).versions()).isEqualTo(LogVersions.FIRST);
+
+                nodes.start("n3");
+
+                int level = VersionSupport.FEATURE_LEVELS.newest();
+                Awaitility.await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(List.of(mixed, fresh))
+                        .extracting(shard -> admin.typed().surveyVersions(shard).versions())
+                        .containsExactly(new LogVersions(level, 1), new LogVersions(level, 2)));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.node.ops.ClaimedNode;
+import io.quorate.statemachine.node.ops.DeferredRaises;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -49,6 +50,7 @@ final class NodeDuties implements NodeModule {
             NodeOperations operations,
             Outbox outbox,
             NoteSources notes,
+            DeferredRaises raises,
             StandbyShippers shippers,
             MembershipWatch members,
             NodeClaims claims,
@@ -115,6 +117,8 @@ final class NodeDuties implements NodeModule {
         runner.add("facts", withShards("publish the cluster's facts", served -> parts.operations()
                 .authority()
                 .publish()));
+        runner.add("raises", withShards("raise the versions of new shards", served -> parts.raises()
+                .poll()));
         runner.add("addresses", withShards("record the nodes' addresses", served -> addresses.poll(served.shards())));
         runner.add("shards", withShards("create or remove shards", served -> served.shards()
                 .find(MetadataShard.ID)

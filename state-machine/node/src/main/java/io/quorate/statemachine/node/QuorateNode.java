@@ -20,6 +20,7 @@ import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.node.ops.ClaimedNode;
+import io.quorate.statemachine.node.ops.DeferredRaises;
 import io.quorate.statemachine.node.ops.LevelCeiling;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.LossOperations;
@@ -291,12 +292,14 @@ public final class QuorateNode implements AutoCloseable {
             claimed.addTo(operations);
             new LossOperations(new Self(), () -> outbox.undelivered(NoteKind.LOSS)).addTo(operations);
             NoteBoard.serve(new Self(), operations);
+            DeferredRaises raises = new DeferredRaises(new Self(), connector);
+            raises.addTo(operations);
             this.duties = new NodeDuties(
                     config,
                     extras.periods(),
                     new Self(),
                     new NodeDuties.Parts(
-                            directory, access, operations, outbox, notes, shippers, members, claims, claimed),
+                            directory, access, operations, outbox, notes, raises, shippers, members, claims, claimed),
                     connector,
                     background,
                     this::dismiss);

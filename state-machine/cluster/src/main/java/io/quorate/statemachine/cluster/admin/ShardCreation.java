@@ -5,7 +5,9 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.Upgrade;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
@@ -158,7 +160,22 @@ public final class ShardCreation {
         } else if (older) {
             progress.accept(
                     "shard " + shard + " begins with an older version, since not all of its members answer yet; "
-                            + "raise it with 'quorate shards upgrade'");
+                            + (deferRaise(founded)
+                                    ? "the cluster raises it as soon as they do"
+                                    : "raise it with 'quorate shards upgrade'"));
+        }
+    }
+
+    /** Leaves the raise to the metadata's leader, and returns whether that has taken it. */
+    private boolean deferRaise(ShardDescriptor shard) {
+        try {
+            Upgrade plan = versions.run(shard.shard(), OptionalInt.empty(), true);
+            calls.onMetadata(
+                    LogOps.DEFER_RAISE,
+                    new LogOps.DeferredRaise(shard.shard(), shard.chunkGroupId(), plan.before(), plan.wanted()));
+            return true;
+        } catch (AdminException e) {
+            return false; // The shard exists, so its creation must not fail, and the caller names the other way.
         }
     }
 

@@ -46,6 +46,10 @@ public final class LogOps {
     public static final AdminOperation<Of, Versions> VERSIONS =
             read("versions.survey", Of.class, Versions.class, Access.STATUS);
     public static final AdminOperation<Raise, Upgrade> RAISE = change("versions.raise", Raise.class, Upgrade.class);
+    /** The metadata's leader serves it; one of release 0.5 or earlier does not. */
+    public static final AdminOperation<DeferredRaise, AdminOperation.Empty> DEFER_RAISE =
+            change("versions.defer", DeferredRaise.class, AdminOperation.Empty.class);
+
     public static final AdminOperation<Of, Slots> SLOTS = read("slots.list", Of.class, Slots.class, Access.STATUS);
     /** {@link SlotChange#role} opens some calls to writers. */
     public static final AdminOperation<SlotChange, Logged> CHANGE_SLOT =
@@ -111,6 +115,14 @@ public final class LogOps {
     public record Verify(ShardId shard, String id) {}
 
     public record Verifying(Optional<String> progress, Optional<ShardVerification> result) {}
+
+    /**
+     * The first raise of a new shard, which waits for members that did not answer.
+     *
+     * @param chunkGroup tells the shard from others of the same name
+     * @param to the newest versions of the members that did answer
+     */
+    public record DeferredRaise(ShardId shard, UUID chunkGroup, LogVersions from, LogVersions to) {}
 
     /** @param repeats whether an entry is written even if it changes nothing; release 0.3 ignores this */
     public record Raise(
