@@ -172,11 +172,11 @@ class ArchiveCommandsTest {
     }
 
     @Test
-    void aRestoreSaysWhatTheArchiveDoesNotCarryOver() throws IOException {
+    void aRestoreSaysWhatItLacksAndEachOrderlyEndCompletesTheArchive() throws IOException {
         Path there = directory.resolve("archive");
         try (LocalCluster nodes = LocalCluster.daemons(directory).init(1)) {
             nodes.run("shards create orders --replicas 1");
-            nodes.run("archive start orders " + there + " --flush 1s");
+            nodes.run("archive start orders " + there + " --flush 1h");
             await().atMost(PATIENCE).until(() -> archiveHas(there, manifest -> true));
 
             CommandRun restored = nodes.expect(ExitCode.OK, "restore again --json --replicas 1 --archive " + there);
@@ -185,11 +185,58 @@ class ArchiveCommandsTest {
                     .contains(
                             "none of the standbys, slots and striped files of shard orders",
                             "shard again is not archived",
-                            "a standby has taken its place");
+                            "a standby has taken its place",
+                            "is still running or was not ended in order");
             assertThat(LocalCluster.ONE_OBJECT.readTree(restored.out()).path("warnings"))
-                    .hasSize(3);
+                    .hasSize(4);
             assertThat(nodes.run("slots list again --json")).doesNotContain("archive");
+            assertThat(nodes.expect(ExitCode.REFUSED, "archive start again " + there)
+                            .err())
+                    .contains("restored copy");
+
+            assertEndsComplete(nodes, there);
+            assertEndNamesWhatIsMissing(nodes, directory.resolve("of-copy"));
         }
+    }
+
+    private static void assertEndsComplete(LocalCluster nodes, Path there) throws IOException {
+        String start = "archive start orders " + there + " --flush 1h";
+        assertCompletes(nodes, there, "slots pause orders archive", "slots resume orders archive");
+        assertCompletes(nodes, there, "archive stop orders --yes", start);
+        assertCompletes(nodes, there, "standby demote orders --yes", "standby promote orders --yes");
+        assertCompletes(nodes, there, "shards remove orders --yes", "archive verify " + there);
+        assertThat(nodes.run("restore last --json --replicas 1 --archive " + there))
+                .contains("\"complete\":true");
+    }
+
+    private static void assertCompletes(LocalCluster nodes, Path there, String end, String then) throws IOException {
+        nodes.run("kv put orders k first");
+        await().atMost(PATIENCE).until(() -> nodes.attempt("status").status() == 0);
+        long last = LocalCluster.ONE_OBJECT
+                .readTree(nodes.run("kv put orders k last --json"))
+                .path("lsn")
+                .asLong();
+
+        assertThat(nodes.expect(ExitCode.OK, end).err()).doesNotContain("lack");
+        assertThat(archiveHas(there, manifest -> manifest.logEnd().value() >= last))
+                .as(end)
+                .isTrue();
+        run(then + (then.startsWith("archive verify") ? "" : " --server " + nodes.address(1)));
+    }
+
+    private static void assertEndNamesWhatIsMissing(LocalCluster nodes, Path there) throws IOException {
+        nodes.run("archive start again " + there + " --flush 1h");
+        await().atMost(PATIENCE).until(() -> archiveHas(there, manifest -> true));
+        nodes.run("slots pause again archive");
+        nodes.run("slots resume again archive");
+        Files.move(there, there.resolveSibling("unmounted"));
+        long last = LocalCluster.ONE_OBJECT
+                .readTree(nodes.run("kv put again k v --json"))
+                .path("lsn")
+                .asLong();
+
+        assertThat(nodes.run("shards remove again --yes --json"))
+                .contains("warnings", "lack", last + " of shard again");
     }
 
     private static boolean archiveHas(Path archive, Predicate<ArchiveManifest> what) throws IOException {

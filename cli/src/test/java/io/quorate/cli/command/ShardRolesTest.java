@@ -55,8 +55,8 @@ class ShardRolesTest {
     private static final String DISCOVERY = "hello status nodes.list shards.list routes.list";
     private static final String READS = DISCOVERY + " query log.tail log.changes log.numbering log.outcomes"
             + " slots.list skips.list versions.survey arbiter.status";
-    private static final String OPERATES =
-            READS + " slots.change checkpoint digest verify leader.transfer shard.promote shard.demote";
+    private static final String OPERATES = READS
+            + " slots.change checkpoint digest verify leader.transfer shard.promote shard.demote archive.complete";
     private static final Bytes KEY = Bytes.utf8("key");
 
     @TempDir

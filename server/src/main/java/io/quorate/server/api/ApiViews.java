@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.quorate.failover.detector.Health;
 import io.quorate.failover.plan.FailoverAction;
 import io.quorate.failover.plan.FailoverDecision;
@@ -211,7 +212,10 @@ final class ApiViews {
 
     record PromotionView(String shard, long lsn, Long lostEntries, boolean diverged) {}
 
-    record PositionView(String shard, long lsn) {}
+    record PositionView(
+            String shard,
+            long lsn,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {}
 
     record MembersView(String shard, List<MemberView> members) {
         static MembersView of(ShardId shard, List<Peer> peers) {

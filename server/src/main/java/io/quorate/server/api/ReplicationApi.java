@@ -107,7 +107,7 @@ final class ReplicationApi {
         ShardId shard = confirmed(call, "the shard will take no more writes");
         AdminReplies.Switchover report =
                 cluster.change(call, admin -> admin.typed().demoteShard(shard));
-        return ApiJson.ok(new PositionView(shard.value(), report.lsn()));
+        return ApiJson.ok(new PositionView(shard.value(), report.lsn(), report.notCarriedOver()));
     }
 
     private static ShardId confirmed(HttpCall call, String consequence) {

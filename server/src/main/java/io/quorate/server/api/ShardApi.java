@@ -89,8 +89,10 @@ final class ShardApi {
                     ApiInput.isConfirmed(call),
                     "shard " + shard + " will be lost with all its data"
                             + (routes.isEmpty() ? "" : ", and the routes " + routes + " still send keys to it"));
-            admin.removeShard(shard);
-            return HttpReply.empty(204);
+            List<String> warnings = admin.typed().removeShard(shard).warnings();
+            // The status has no body, and a header takes only printable ASCII.
+            String warning = String.join("; ", warnings).replaceAll("[^ -~]", "?");
+            return HttpReply.empty(204).with(warnings.isEmpty() ? Map.of() : Map.of("Quorate-Warning", warning));
         });
     }
 
@@ -149,6 +151,6 @@ final class ShardApi {
     private static PositionView apply(ClusterGateway cluster, HttpCall call, SlotCommand command) {
         ShardId shard = ApiInput.shard(call);
         AdminReplies.Logged answer = cluster.change(call, admin -> admin.typed().changeSlot(shard, command));
-        return new PositionView(shard.value(), answer.lsn().value());
+        return new PositionView(shard.value(), answer.lsn().value(), answer.warnings());
     }
 }

@@ -270,6 +270,28 @@ class ArchiverTest {
         }
     }
 
+    @Tag("integration")
+    @Test
+    void aLeaderThatLosesItsMajorityArchivesWhatItHasAcknowledged() throws IOException {
+        Path place = mount();
+        try (InProcessCluster cluster = new InProcessCluster(
+                        directory.resolve("nodes"), List.of(Ledger::new), UnaryOperator.identity());
+                Shipping shipping = new Shipping(cluster)) {
+            ShardDescriptor shard = cluster.found(2, "s1", Ledger.NAME);
+            LeaderEpoch.repeat(() -> archiveTo(place, cluster.leader(shard), "flush=3600"));
+            await().atMost(PATIENCE).until(() -> shipping.progress(shard, SLOT)
+                    .filter(now -> now.problem().isEmpty() && now.applied().value() > 0)
+                    .isPresent());
+            Lsn last = append(cluster.leader(shard), "last");
+
+            cluster.stop(cluster.awaitLeader(shard).equals("n1") ? "n2" : "n1");
+
+            await().atMost(PATIENCE).until(() -> read(Archive.find(new DirectoryArchiveStore(place))
+                            .orElseThrow())
+                    .containsKey(last));
+        }
+    }
+
     /** As a leader that archives the first entry and ends before it can confirm that. */
     private static void archiveUnconfirmed(Path place, HostedShard leader) throws IOException {
         Lsn lsn = new Lsn(1);

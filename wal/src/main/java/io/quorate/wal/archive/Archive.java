@@ -14,6 +14,7 @@ import io.quorate.wal.ship.ShippedState;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -21,6 +22,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -199,6 +201,7 @@ public final class Archive {
     private boolean publish(ArchiveManifest next) throws IOException {
         String name = manifestName(next.version());
         checkPresent();
+        List<String> written = List.copyOf(unnamed);
         unnamed.clear(); // whatever is answered, the manifest may be there
         if (store.putIfAbsent(name, next.encode())) {
             List<String> versions = manifestNames(store);
@@ -214,6 +217,8 @@ public final class Archive {
             remove(name);
         }
         manifest = newest(store).orElse(manifest);
+        Set<String> named = namedObjects();
+        written.stream().filter(object -> !named.contains(object)).forEach(unnamed::add);
         return false;
     }
 
@@ -230,7 +235,7 @@ public final class Archive {
     }
 
     /** What cannot be removed takes room, and does no harm. */
-    private void remove(String name) {
+    void remove(String name) {
         try {
             store.delete(name);
         } catch (IOException e) {
@@ -277,7 +282,12 @@ public final class Archive {
      * @return false if somebody else changed the archive meanwhile
      */
     public boolean merge(String name) throws IOException {
-        List<ArchivePiece> parts = manifest.smallNeighbours(MANY_PIECES, SMALL_BYTES, MERGED_BYTES);
+        return merge(name, Set.of());
+    }
+
+    /** As {@link #merge(String)}, but leaves some pieces as they are. */
+    public boolean merge(String name, Set<ArchivePiece> damaged) throws IOException {
+        List<ArchivePiece> parts = manifest.without(damaged).smallNeighbours(MANY_PIECES, SMALL_BYTES, MERGED_BYTES);
         if (parts.isEmpty()) {
             return true;
         }
@@ -310,15 +320,105 @@ public final class Archive {
 
     /** Objects that the manifest does not name: of writers that did not finish, or that are writing just now. */
     public List<String> strays() throws IOException {
+        Set<String> named = namedObjects();
+        return store.list("").stream()
+                .filter(name -> !name.startsWith(MANIFESTS) && !name.startsWith(ArchiveNotes.PREFIX))
+                .filter(name -> !named.contains(LocalizedDigits.toAscii(name)))
+                .toList();
+    }
+
+    private Set<String> namedObjects() {
         Set<String> named = new HashSet<>();
         for (ArchivePiece piece : manifest.pieces()) {
             for (int i = 0; i < piece.objects(); i++) {
                 named.add(piece.object(i));
             }
         }
-        return store.list("").stream()
-                .filter(name -> !name.startsWith(MANIFESTS) && !named.contains(LocalizedDigits.toAscii(name)))
+        return named;
+    }
+
+    /** Lists all objects, and fails unless this manifest is the newest among them. */
+    List<String> listCurrent() throws IOException {
+        List<String> listed = store.list("");
+        Optional<String> newest = listed.stream()
+                .filter(name -> name.startsWith(MANIFESTS))
+                .map(LocalizedDigits::toAscii)
+                .max(Comparator.naturalOrder());
+        if (manifest.version() > 0 && !newest.equals(Optional.of(manifestName(manifest.version())))) {
+            checkPresent();
+            throw new IOException("another writer has changed " + store + ", or it was put back to an earlier copy");
+        }
+        return listed;
+    }
+
+    /** Writes the manifest again if its object is damaged. */
+    void repairManifest() throws IOException {
+        try {
+            newest(store);
+        } catch (ArchiveDamagedException e) {
+            if (!publish(manifest.repeated())) {
+                throw e;
+            }
+        }
+    }
+
+    /** Reads the notes. */
+    public ArchiveNotes notes() throws IOException {
+        return new ArchiveNotes(store.list(ArchiveNotes.PREFIX));
+    }
+
+    /** Notes that archiving has ended in order, and that the archive has every write up to a wall time. */
+    public void noteEnd(Instant time) throws IOException {
+        checkPresent();
+        store.putIfAbsent(ArchiveNotes.ended(manifest.end(), time), Bytes.EMPTY);
+    }
+
+    /** Deletes the notes of earlier ends. One that stays is void, because it names an earlier entry. */
+    public void forgetEnds() throws IOException {
+        notes().startingWith(ArchiveNotes.ENDED).forEach(this::remove);
+    }
+
+    /** Notes that the archive once had entries after its present end. */
+    public void noteLostEnd() throws IOException {
+        store.putIfAbsent(ArchiveNotes.lost(manifest.end().next()), Bytes.EMPTY);
+    }
+
+    /** Tells the shard's leaders and later restores the result of reading a piece, if the place can be written. */
+    public void noteCheck(ArchivePiece piece, boolean intact) {
+        if (intact) {
+            remove(ArchiveNotes.damaged(piece));
+        } else {
+            tryNote(ArchiveNotes.damaged(piece));
+        }
+    }
+
+    boolean tryNote(String name) {
+        try {
+            store.putIfAbsent(name, Bytes.EMPTY);
+            return true;
+        } catch (IOException readOnlyOrFull) {
+            return false;
+        }
+    }
+
+    /** Returns a view without the states that are known to be damaged, if that still reaches an entry and a cluster time; else this. */
+    public Archive avoidingDamage(Lsn target, long millis) throws IOException {
+        ArchiveNotes notes = notes();
+        Set<String> present =
+                store.list("state/").stream().map(LocalizedDigits::toAscii).collect(Collectors.toSet());
+        List<ArchivePiece> damaged = manifest.pieces().stream()
+                .filter(piece -> piece.kind() == Kind.STATE)
+                .filter(piece -> notes.isDamaged(piece)
+                        || piece.firstMissingObject(present).isPresent())
                 .toList();
+        List<ArchivePiece> usual = manifest.path(Lsn.ZERO, target, millis);
+        if (usual.stream().noneMatch(damaged::contains)) {
+            return this;
+        }
+        ArchiveManifest rest = manifest.without(damaged);
+        return RestorableEntries.of(rest.pieces()).contains(usual.get(0).last().value())
+                ? new Archive(store, rest)
+                : this;
     }
 
     /** Sees the records of a piece. */
@@ -366,21 +466,35 @@ public final class Archive {
     }
 
     private List<Bytes> slicesOf(String name) throws IOException {
+        return findSlices(name).orElseThrow(() -> new ArchiveDamagedException(name, "it is not there"));
+    }
+
+    /** Returns whether the store denies that it has an object. */
+    boolean lacks(String name) throws IOException {
         try {
-            return SlicedStore.get(store, name);
+            return findSlices(name).isEmpty();
+        } catch (ArchiveDamagedException e) {
+            return false;
+        }
+    }
+
+    Optional<List<Bytes>> findSlices(String name) throws IOException {
+        try {
+            return Optional.of(SlicedStore.get(store, name));
         } catch (NoSuchFileException e) {
             return slicesUnderLocalizedName(name);
         }
     }
 
-    private List<Bytes> slicesUnderLocalizedName(String name) throws IOException {
+    private Optional<List<Bytes>> slicesUnderLocalizedName(String name) throws IOException {
         try {
             // Only the objects of a state were ever stored with such digits and named in a manifest.
             List<String> siblings =
                     name.startsWith("state/") ? store.list(name.substring(0, name.lastIndexOf('/') + 1)) : List.of();
-            return SlicedStore.get(store, storedName(name, siblings).orElseThrow(() -> new NoSuchFileException(name)));
+            return Optional.of(SlicedStore.get(
+                    store, storedName(name, siblings).orElseThrow(() -> new NoSuchFileException(name))));
         } catch (NoSuchFileException e) {
-            throw new ArchiveDamagedException(name, "it is not there");
+            return Optional.empty();
         }
     }
 

@@ -7,6 +7,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
@@ -59,6 +60,11 @@ public record ArchiveManifest(
         return pieces.stream().map(ArchivePiece::last).max(Lsn::compareTo).orElse(Lsn.ZERO);
     }
 
+    /** Returns the cluster time of its last entry. */
+    public long endMillis() {
+        return pieces.stream().mapToLong(ArchivePiece::toMillis).max().orElse(0);
+    }
+
     /** The last entry up to which the log is there; 0 before the first. */
     public Lsn logEnd() {
         return all(Kind.LOG).stream()
@@ -82,6 +88,25 @@ public record ArchiveManifest(
     /** The same version with other times. */
     ArchiveManifest with(WallTimes dated) {
         return new ArchiveManifest(version, shard, application, history, pieces, dated);
+    }
+
+    /** Returns the same version without some pieces. */
+    ArchiveManifest without(Collection<ArchivePiece> unusable) {
+        List<ArchivePiece> rest =
+                pieces.stream().filter(piece -> !unusable.contains(piece)).toList();
+        return new ArchiveManifest(version, shard, application, history, rest, times);
+    }
+
+    /** Returns the next version with the same content. */
+    ArchiveManifest repeated() {
+        return new ArchiveManifest(version + 1, shard, application, history, pieces, times);
+    }
+
+    /** Returns the newest state that is not later than a cluster time. */
+    public Optional<ArchivePiece> stateBefore(long millis) {
+        return all(Kind.STATE).stream()
+                .filter(state -> state.toMillis() <= millis)
+                .reduce((older, newer) -> newer);
     }
 
     /** Pieces of the log next to each other that are small, if there are many: to be put together. */
@@ -136,9 +161,7 @@ public record ArchiveManifest(
      * Empty if all of it is needed.
      */
     public Optional<ArchiveManifest> without(long beforeMillis) {
-        Optional<ArchivePiece> oldest = all(Kind.STATE).stream()
-                .filter(state -> state.toMillis() <= beforeMillis)
-                .reduce((older, newer) -> newer);
+        Optional<ArchivePiece> oldest = stateBefore(beforeMillis);
         if (oldest.isEmpty()) {
             return Optional.empty();
         }
@@ -179,7 +202,7 @@ public record ArchiveManifest(
         state.ifPresent(path::add);
         Lsn behind = state.map(ArchivePiece::last).orElse(from);
         logs.stream()
-                .filter(piece -> piece.last().compareTo(behind) > 0)
+                .filter(piece -> piece.last().compareTo(behind) > 0 && target.compareTo(behind) > 0)
                 .filter(piece -> piece.first().compareTo(target) <= 0 && piece.fromMillis() <= millis)
                 .forEach(path::add);
         checkWhole(path, behind.next(), target);
@@ -255,7 +278,7 @@ public record ArchiveManifest(
             return "nothing yet";
         }
         ArchivePiece first = beginsWithTheLog() ? pieces.get(0) : states.get(0);
-        long end = pieces.stream().mapToLong(ArchivePiece::toMillis).max().orElse(0);
+        long end = endMillis();
         return "entries " + first.first() + " (" + times.of(first.first(), first.fromMillis()) + ") to " + end() + " ("
                 + times.of(end(), end) + ")";
     }

@@ -3,7 +3,10 @@ package io.quorate.wal.archive;
 import io.quorate.wal.log.Lsn;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * An object of an archive, or several that make one state.
@@ -50,6 +53,13 @@ public record ArchivePiece(
     /** The name of one of its objects, from 0. */
     public String object(int number) {
         return objectName(kind, name, number);
+    }
+
+    Optional<String> firstMissingObject(Set<String> present) {
+        return IntStream.range(0, objects)
+                .mapToObj(this::object)
+                .filter(object -> !present.contains(object))
+                .findFirst();
     }
 
     static String objectName(Kind kind, String name, int number) {

@@ -91,7 +91,8 @@ public final class SlotsCommand extends CommandGroup {
             SlotCommand command = command(slot);
             Logged answer = ask(admin -> admin.changeSlot(shard(), command));
             printResult(
-                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
+                    output().withWarnings(
+                                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()), answer.warnings()),
                     "slot " + slot + " of shard " + shard() + " " + done());
         }
     }

@@ -15,7 +15,9 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveCheck;
+import io.quorate.wal.archive.ArchiveDamagedException;
 import io.quorate.wal.archive.ArchiveManifest;
+import io.quorate.wal.archive.ArchiveNotes;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.Compression;
@@ -23,10 +25,12 @@ import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -55,6 +59,14 @@ import picocli.CommandLine.Parameters;
         })
 public final class ArchiveCommand extends CommandGroup {
     private static final String SLOT = "archive";
+
+    private static ArchiveNotes notesOf(Archive archive) {
+        try {
+            return archive.notes();
+        } catch (IOException e) {
+            throw ArchiveOptions.failure(e);
+        }
+    }
 
     /** Starts. */
     @Command(
@@ -177,7 +189,9 @@ public final class ArchiveCommand extends CommandGroup {
                     throw e;
                 }
             });
-            printResult(Map.of("shard", shard(), "lsn", answer.lsn()), "shard " + shard() + " is archived no more");
+            printResult(
+                    output().withWarnings(Map.of("shard", shard(), "lsn", answer.lsn()), answer.warnings()),
+                    "shard " + shard() + " is archived no more");
         }
 
         /** Returns whether the slot could not be dropped because it went with the role of primary. */
@@ -211,8 +225,9 @@ public final class ArchiveCommand extends CommandGroup {
 
         @Override
         public void run() {
-            ArchiveManifest manifest =
-                    archive.open(archive.locateArchive(place, output)).manifest();
+            Archive found = archive.open(archive.locateArchive(place, output));
+            ArchiveManifest manifest = found.manifest();
+            Optional<Instant> ended = notesOf(found).endOf(manifest);
             List<Map<String, Object>> pieces = manifest.pieces().stream()
                     .map(piece -> Map.<String, Object>of(
                             "kind",
@@ -242,11 +257,14 @@ public final class ArchiveCommand extends CommandGroup {
                             manifest.version(),
                             "end",
                             manifest.end().value(),
+                            "ended",
+                            ended.isPresent(),
                             "pieces",
                             pieces),
                     "shard " + manifest.shard() + " (application " + manifest.application() + "): can restore "
                             + manifest.range() + "; " + Amount.of(pieces.size(), "piece", "pieces") + ", " + bytes
-                            + " bytes");
+                            + " bytes"
+                            + ended.map(time -> "; ended in order at " + time).orElse(""));
         }
     }
 
@@ -272,6 +290,7 @@ public final class ArchiveCommand extends CommandGroup {
         public Integer call() {
             Archive found = archive.open(archive.locateArchive(place, output));
             List<String> problems = new ArrayList<>(found.manifest().holes());
+            ArchiveNotes notes = notesOf(found);
             long entries = 0;
             for (ArchivePiece piece : found.manifest().pieces()) {
                 output.progress("reading " + piece.name());
@@ -280,6 +299,12 @@ public final class ArchiveCommand extends CommandGroup {
                     found.read(piece, check::read);
                     check.end();
                     entries += check.entries();
+                    if (notes.isDamaged(piece)) {
+                        found.noteCheck(piece, true);
+                    }
+                } catch (ArchiveDamagedException e) {
+                    problems.add(e.getMessage());
+                    found.noteCheck(piece, false);
                 } catch (IOException e) {
                     problems.add(e.getMessage());
                 }

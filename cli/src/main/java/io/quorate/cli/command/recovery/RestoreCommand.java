@@ -14,6 +14,7 @@ import io.quorate.statemachine.node.ShardRestore.Restored;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveRestore;
+import io.quorate.statemachine.ship.RestorePoint;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveManifest;
@@ -29,6 +30,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -124,6 +126,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     private boolean resume;
 
     private List<String> warnings = List.of();
+    private List<String> shortfalls = List.of();
 
     @Override
     public void run() {
@@ -161,7 +164,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                     application,
                     applyVersion == null ? 1 : applyVersion,
                     files,
-                    from -> restore(from, Optional.empty()));
+                    from -> restore(from, Optional.empty(), ArchiveRestore.Until.END));
         } catch (IllegalArgumentException e) {
             throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
         } catch (IOException e) {
@@ -178,6 +181,8 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                         done.last().value(),
                         "lsn",
                         done.first().value(),
+                        "complete",
+                        shortfalls.isEmpty(),
                         "warnings",
                         warnings),
                 "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
@@ -190,17 +195,30 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                             ExitCode.REFUSED,
                             "file " + snapshot.name()
                                     + " is no snapshot, or one of a newer build; 'quorate raid snapshot' writes one"));
-            return restore(from, Optional.empty());
+            return restore(from, Optional.empty(), ArchiveRestore.Until.END);
         }
     }
 
     private Restored restoreArchive(String found) {
-        return restore(archive.open(found), Optional.of(ArchiveOptions.forNodes(found)));
+        RestorePoint point;
+        try {
+            point = RestorePoint.of(archive.open(found), Optional.ofNullable(lsn), Optional.ofNullable(time));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailure(ExitCode.NOT_FOUND, e.getMessage(), e);
+        } catch (IOException e) {
+            throw ArchiveOptions.failure(e);
+        }
+        shortfalls = point.shortfalls();
+        return restore(point.source(), Optional.of(ArchiveOptions.forNodes(found)), point.until());
     }
 
-    private Restored restore(Archive from, Optional<String> forNodes) {
-        ArchiveRestore.Until until = reachable(from.manifest());
+    private Restored restore(Archive from, Optional<String> forNodes, ArchiveRestore.Until until) {
         boolean exists = withAdmin(this::exists);
+        if (exists && !resume && snapshot != null && snapshot.shard().equals(shard())) {
+            throw new CommandFailure(
+                    ExitCode.REFUSED,
+                    "shard " + shard() + " exists: choose another name; removing it would destroy the snapshot");
+        }
         if (exists && !resume) {
             throw new CommandFailure(
                     ExitCode.REFUSED,
@@ -208,7 +226,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                             + " exists: choose another name, or remove it; --resume goes on with one that an earlier restore left"
                             + " incomplete");
         }
-        warnings = files == null ? omissions(from.manifest()) : List.of();
+        warnings = files == null
+                ? Stream.concat(omissions(from.manifest()).stream(), shortfalls.stream())
+                        .toList()
+                : List.of();
         return withAdmin(admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
     }
 
@@ -217,32 +238,11 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         String source = snapshot == null ? "the archive" : "the snapshot";
         return List.of(
                 source + " carries over none of the standbys, slots and striped files of shard " + manifest.shard()
-                        + ", nor its arbiter or tiering policy; set up again those that it had",
+                        + ", nor its arbiter, its tiering policy or its cluster's backup schedule; set up again those that it had",
                 "shard " + shard() + " is not archived; run 'quorate archive start' with a new place if it should be",
                 source + " does not tell whether the original shard " + manifest.shard()
                         + " still takes writes, or a standby has taken its place, and this restore stops neither; check"
                         + " both before you move its clients");
-    }
-
-    private ArchiveRestore.Until reachable(ArchiveManifest manifest) {
-        if (lsn != null && lsn.compareTo(manifest.end()) > 0) {
-            throw new CommandFailure(
-                    ExitCode.NOT_FOUND, "the archive can restore " + manifest.range() + ", not entry " + lsn);
-        }
-        try {
-            ArchiveRestore.Until entry =
-                    lsn == null ? ArchiveRestore.Until.END : new ArchiveRestore.Until(lsn, Long.MAX_VALUE);
-            ArchiveRestore.Until until = time == null ? entry : entry.orAt(time, manifest);
-            manifest.path(Lsn.ZERO, until.lsn(), until.millis());
-            if (time != null && manifest.times().upTo(time).estimated()) {
-                output().note("the archive's times around " + time
-                        + " are estimates, and may be off by as long as the shard was idle or"
-                        + " down: look at what is restored, or use --to-lsn");
-            }
-            return until;
-        } catch (IllegalArgumentException e) {
-            throw new CommandFailure(ExitCode.NOT_FOUND, e.getMessage(), e);
-        }
     }
 
     private boolean exists(ClusterAdmin admin) {

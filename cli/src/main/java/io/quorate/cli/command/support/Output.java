@@ -8,6 +8,9 @@ import io.quorate.cli.text.TerminalText;
 import io.quorate.cli.text.Utf8;
 import io.quorate.wal.log.Bytes;
 import java.io.PrintWriter;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
@@ -121,6 +124,16 @@ public final class Output {
         PrintWriter err = spec.commandLine().getErr();
         err.println(TerminalText.message(text));
         err.flush();
+    }
+
+    /** Prints warnings on standard error, and returns a result that has them under {@code warnings} if there are any. */
+    public Map<String, Object> withWarnings(Map<String, ?> result, List<String> warnings) {
+        Map<String, Object> all = new LinkedHashMap<>(result);
+        if (!warnings.isEmpty()) {
+            warnings.forEach(warning -> note("warning: " + warning));
+            all.put("warnings", warnings);
+        }
+        return all;
     }
 
     public static String toJson(Object value) {

@@ -22,19 +22,30 @@ record ArchiveEnd(SlotSource source, Archive archive, String place) {
     /**
      * Returns the entry with which the archived log continues. It is empty if the end cannot be compared, so that a new state must come first.
      *
-     * @throws StandbyLostException if the archive is of another log or branch
+     * @throws StandbyLostException if the archive is of another shard, log or branch
      */
-    Optional<Lsn> continuation() throws IOException {
+    Optional<Lsn> continuation(ArchiveOwner owner) throws IOException {
         ArchiveManifest manifest = archive.manifest();
-        Optional<String> objection = manifest.history()
-                .objectionTo(source.shard().shipping().standing().history(), manifest.end());
+        Optional<String> objection = owner.objectionTo(manifest, place);
         if (objection.isPresent()) {
-            throw refusal(objection.get());
+            throw new StandbyLostException(objection.get());
+        }
+        if (manifest.version() == 0 && owner.mustBeginWithState()) {
+            return Optional.empty();
         }
         boolean logMatches = matches(Kind.LOG, manifest.logEnd());
         boolean endMatches =
                 manifest.end().equals(manifest.logEnd()) ? logMatches : matches(Kind.STATE, manifest.end());
         return endMatches ? Optional.of((logMatches ? manifest.logEnd() : manifest.end()).next()) : Optional.empty();
+    }
+
+    /** Returns whether the slot has confirmed entries that the archive no longer has. */
+    boolean hasGoneBack() {
+        Lsn end = archive.manifest().end();
+        return source.place().compareTo(end) > 0
+                && source.lastConfirmation()
+                        .filter(confirmed -> confirmed.compareTo(end) > 0)
+                        .isPresent();
     }
 
     /** Returns false if the newest piece that ends with this entry cannot be compared, and true if there is none. */

@@ -264,11 +264,17 @@ public final class ArchiveRestore {
 
         /** An earlier attempt may have gone further. */
         private void checkLast(Lsn there) throws IOException {
-            boolean[] admitted = {false};
-            for (ArchivePiece piece : archive.manifest().pieces()) {
-                if (piece.kind() == Kind.STATE) {
-                    admitted[0] |= piece.last().equals(there) && until.admits(piece);
-                } else if (piece.first().compareTo(there) <= 0 && piece.last().compareTo(there) >= 0) {
+            List<ArchivePiece> pieces = archive.manifest().pieces();
+            boolean[] admitted = {
+                pieces.stream()
+                        .anyMatch(piece ->
+                                piece.kind() == Kind.STATE && piece.last().equals(there) && until.admits(piece))
+            };
+            for (ArchivePiece piece : pieces) {
+                if (!admitted[0]
+                        && piece.kind() == Kind.LOG
+                        && piece.first().compareTo(there) <= 0
+                        && piece.last().compareTo(there) >= 0) {
                     archive.read(piece, record -> ShippedEntries.decode(record.payload()).entries().stream()
                             .filter(entry -> entry.lsn().equals(there))
                             .forEach(entry -> admitted[0] |= until.admits(entry)));

@@ -4,8 +4,8 @@ import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.ArchiveDamage;
 import io.quorate.wal.archive.ArchiveManifest;
-import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchivePiece.Kind;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.WallTimes;
@@ -27,6 +27,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -37,6 +38,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes one shard's log, and now and then its state, to an archive, for as long as this node leads the shard. What the archive does not have
  * stays in the shard's log, so an archive that is away for long loses nothing. Runs in a thread of its own.
+ *
+ * <p>It does not wait for the flush interval with entries that it finds when it opens the archive, that follow an orderly end, or that
+ * {@link FlushRequests} ask for. When it {@linkplain #leave leaves}, it first writes what it can still read.
  */
 final class Archiver extends RetryingSender {
     private static final Logger log = LoggerFactory.getLogger(Archiver.class);
@@ -44,19 +48,28 @@ final class Archiver extends RetryingSender {
     private static final int OBJECT_BYTES = 16 << 20;
     private static final Duration IDLE = Duration.ofMillis(500);
 
-    /** An idle shard writes nothing that would reveal the loss of its archive, so it looks for it this often. */
-    private static final Duration CHECK = Duration.ofSeconds(10);
+    final FlushRequests requests = new FlushRequests();
 
     private final ArchiveTarget target;
     private final ArchiveBacklog backlog;
     private final ShippingConfig config;
+    private final RunningArchives node;
+    private final ArchiveUpkeep upkeep;
 
+    /** When it was told to end, and the last entry that it should still write. */
+    private record Leaving(long sinceNanos, Lsn last) {}
+
+    private volatile Optional<Leaving> leaving = Optional.empty();
+    private volatile boolean finished;
     private volatile long archived;
     private volatile Lsn oldestBase = Lsn.ZERO;
     private volatile long bytes;
     private volatile long evenNanos = System.nanoTime();
-    private boolean toldOfStrays;
-    private long checkedNanos = System.nanoTime();
+
+    /** Whether the archive has a note that says that it has ended with its last entry. */
+    private boolean endNoted;
+    /** The wall time of the last entry that was read. */
+    private Instant readUpTo = Instant.EPOCH;
 
     /** Whether the failures began with a check. No write is owed then, so they end when the archive opens again. */
     private boolean checkFailed;
@@ -69,33 +82,63 @@ final class Archiver extends RetryingSender {
     /** One that may write to any place. */
     Archiver(
             SlotSource source, Function<String, ArchiveStore> stores, Backoff backoff, long seed, ThreadOwner threads) {
-        this(source, new ShippingConfig(Optional.empty(), stores, Optional.empty()), backoff, seed, threads);
+        this(
+                source,
+                new ShippingConfig(Optional.empty(), stores, Optional.empty()),
+                backoff,
+                seed,
+                threads,
+                new RunningArchives(any -> Optional.empty()));
     }
 
-    Archiver(SlotSource source, ShippingConfig config, Backoff backoff, long seed, ThreadOwner threads) {
+    Archiver(
+            SlotSource source,
+            ShippingConfig config,
+            Backoff backoff,
+            long seed,
+            ThreadOwner threads,
+            RunningArchives node) {
         super(source, ShardShipping.Receiver.ARCHIVE, backoff, seed, threads);
         this.target = ArchiveTarget.parse(source.target());
         this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());
         this.config = config;
+        this.node = node;
+        this.upkeep = new ArchiveUpkeep(source.name(), target, node.allowance);
     }
 
     @Override
     public void run() {
-        while (!closed) {
-            try {
-                archive();
-            } catch (IOException
-                    | StandbyLostException
-                    | ReadUnavailableException
-                    | UncheckedIOException
-                    | PlaceRefusedException e) {
-                failed(log, "nothing is archived", e);
-            } catch (RuntimeException | Error e) {
-                failed(log, "nothing is archived", e);
+        try {
+            while (!closed && !Thread.currentThread().isInterrupted()) {
+                attempt();
+                requests.pause(closed || leaving.isPresent() ? 0 : backoff.pause(Math.max(0, failures - 1), random));
+                if (leaving.isPresent() && failures > 0) {
+                    return;
+                }
+            }
+        } finally {
+            finished = true;
+            requests.finished();
+        }
+    }
+
+    private void attempt() {
+        try {
+            archive();
+            return;
+        } catch (IOException
+                | StandbyLostException
+                | ReadUnavailableException
+                | UncheckedIOException
+                | PlaceRefusedException e) {
+            failed(log, "nothing is archived", e);
+        } catch (RuntimeException | Error e) {
+            failed(log, "nothing is archived", e);
+            if (leaving.isEmpty()) { // Otherwise the shard may be closed.
                 log.error("[{}] archiving to {} met a bug; tried again", source.name(), target.place(), e);
             }
-            pause(failures);
         }
+        requests.failed(problem.orElseThrow());
     }
 
     private LogHistory history() {
@@ -112,7 +155,14 @@ final class Archiver extends RetryingSender {
             throw new StandbyLostException("the archive at " + target.place()
                     + " is gone: is its file system mounted? To begin a new one, stop" + " archiving and start again");
         }
-        Optional<Lsn> continuation = new ArchiveEnd(source, archive, target.place()).continuation();
+        requests.reopened(source.shard().status().applied().value());
+        ArchiveEnd end = new ArchiveEnd(source, archive, target.place());
+        Optional<Lsn> continuation = end.continuation(node.ownerOf(source.shard()));
+        if (manifest.version() > 0 && end.hasGoneBack()) {
+            archive.noteLostEnd();
+        }
+        upkeep.open(archive);
+        endNoted = manifest.version() > 0 && upkeep.hasEnded(manifest);
         archived = manifest.logEnd().value();
         if (owesConfirmation && manifest.version() > 0) {
             wrote(archived);
@@ -125,7 +175,7 @@ final class Archiver extends RetryingSender {
         try {
             if (continuation.isPresent()) {
                 extend(archive, continuation.get());
-            } else if (writeState(archive)) {
+            } else if (writeState(archive, false)) {
                 wrote(archive.manifest().end().value());
                 extend(archive, archive.manifest().end().next());
             }
@@ -139,6 +189,7 @@ final class Archiver extends RetryingSender {
         archived = from.value() - 1;
         while (!closed) {
             source.checkLeads();
+            upkeep.publish(archive.manifest());
             oldestBase = archive.manifest().oldestBase();
             Optional<Gathered> gathered = gather(archive, next);
             config.checkArchivePlace(target.place());
@@ -148,8 +199,12 @@ final class Archiver extends RetryingSender {
                 }
                 next = archive.manifest().logEnd().next();
             }
+            if (gathered.isPresent()) {
+                settle(archive, gathered.get());
+            }
             boolean mustCopy = gathered.isEmpty() && archive.manifest().end().compareTo(next) < 0;
-            if ((mustCopy || isStateDue(archive.manifest())) && !writeState(archive)) {
+            boolean copies = mustCopy || !isHurried() && isStateDue(archive.manifest());
+            if (closed || copies && !writeState(archive, !mustCopy)) {
                 return;
             }
             if (gathered.isEmpty()) { // a hole, behind which a state is
@@ -159,10 +214,50 @@ final class Archiver extends RetryingSender {
             if (mustCopy) {
                 wrote(archived);
             }
-            if (!tidy(archive)) {
+            if (!isHurried()
+                    && !upkeep.tidy(archive, logPieceName(archive.manifest().logEnd()))) {
                 return;
             }
         }
+    }
+
+    /** Follows the write of what was gathered: tells those who wait for it, and ends if nothing more is to be written. */
+    private void settle(Archive archive, Gathered gathered) throws IOException {
+        if (closed || archive.manifest().version() == 0) {
+            if (gathered.stopped || leaving.isPresent()) {
+                closed = true;
+            }
+            return;
+        }
+        requests.covered(gathered.next.value() - 1);
+        boolean ends = gathered.stopped
+                ? source.current().isEmpty()
+                : !endNoted
+                        && isDemotedBefore(gathered.next)
+                        && source.shard().shipping().standing().succeeded();
+        if (ends || requests.isEndNoteDue()) {
+            noteEnd(archive);
+        }
+        if (gathered.stopped || hasLeftBefore(gathered.next)) {
+            closed = true; // A resumed slot gets a new archiver.
+        }
+    }
+
+    private void noteEnd(Archive archive) throws IOException {
+        ArchiveManifest manifest = archive.manifest();
+        Instant last = manifest.times().of(manifest.end(), manifest.endMillis());
+        archive.noteEnd(readUpTo.isAfter(last) ? readUpTo : last);
+        endNoted = true;
+        requests.endNoted();
+    }
+
+    /** Returns whether entries are awaited, so that all other work must wait. */
+    private boolean isHurried() {
+        return leaving.isPresent() || requests.isPending();
+    }
+
+    private boolean hasLeftBefore(Lsn next) {
+        return leaving.filter(it -> next.compareTo(it.last()) > 0).isPresent();
     }
 
     private boolean wasBegun() {
@@ -170,23 +265,20 @@ final class Archiver extends RetryingSender {
         return archived > 0 || begun.get();
     }
 
-    private boolean tidy(Archive archive) throws IOException {
-        if (archive.hasStrays() && !toldOfStrays) {
-            toldOfStrays = true;
-            log.warn("[{}] objects that nobody needs cannot be removed from {}", source.name(), target.place());
-        }
-        long oldest = timeOfEnd(archive.manifest()) - target.keep().toMillis();
-        return archive.merge(logPieceName(archive.manifest().logEnd()))
-                && (target.keep().isZero() || archive.forgetBefore(oldest));
-    }
-
     /** Records for one object. */
     private static final class Gathered {
         private final ByteArrayOutputStream records = new ByteArrayOutputStream();
         private Optional<LogEntry> first = Optional.empty();
         private Optional<LogEntry> last = Optional.empty();
+        private Lsn next;
         private long worthConfirming;
         private long askedNanos;
+        /** Whether the next entry drops, pauses or invalidates the slot. */
+        private boolean stopped;
+
+        Gathered(Lsn next) {
+            this.next = next;
+        }
 
         boolean isEmpty() {
             return last.isEmpty();
@@ -195,58 +287,88 @@ final class Archiver extends RetryingSender {
 
     /** Waits for entries, and for some time for more of them. Empty if the log does not reach back that far. */
     private Optional<Gathered> gather(Archive archive, Lsn from) throws IOException {
-        Gathered gathered = new Gathered();
-        Lsn next = from;
+        Gathered gathered = new Gathered(from);
         Lsn end = source.shard().status().applied(); // what is there already shares an object, however urgent
         long begin = System.nanoTime();
         while (!closed && gathered.records.size() < OBJECT_BYTES) {
-            source.checkLeads();
-            long asked = System.nanoTime();
-            Optional<LogSlice> slice = source.read(next, RECORD, IDLE);
-            if (slice.isEmpty()) {
+            Lsn before = gathered.next;
+            if (!readInto(gathered, archive)) {
                 return gathered.isEmpty() ? Optional.empty() : Optional.of(gathered);
             }
-            List<LogEntry> entries = slice.get().entries();
-            if (source.beforeStop(entries).size() < entries.size()) {
-                closed = true; // a resumed slot gets a new archiver
+            boolean caughtUp = gathered.next.compareTo(end) > 0;
+            if (endsGathering(gathered, archive.manifest(), caughtUp)) {
                 break;
-            }
-            if (!entries.isEmpty()) {
-                date(archive, entries);
-                Bytes payload = source.encode(0, entries, target.compression());
-                LogRecord.sessionless(EntryKind.SHIPPED, payload).encoded().writeTo(gathered.records);
-                gathered.first = gathered.first.or(() -> Optional.of(entries.get(0)));
-                gathered.last = Optional.of(entries.get(entries.size() - 1));
-                gathered.askedNanos = asked;
-                gathered.worthConfirming = SlotSource.worthConfirming(entries, gathered.worthConfirming);
-                next = gathered.last.get().lsn().next();
-            }
-            if (!gathered.isEmpty() && isDemotedBefore(next)
-                    || next.compareTo(end) > 0 && lacksUpgradedState(archive.manifest())) {
-                break;
-            }
-            if (archive.manifest().version() == 0 && !gathered.isEmpty() && next.compareTo(end) > 0) {
-                break; // Until the first manifest is confirmed, any empty directory passes for the archive.
             }
             if (gathered.worthConfirming == 0) { // confirmations alone are no reason to write
-                backlog.beginsAt(next);
+                backlog.beginsAt(gathered.next);
                 begin = System.nanoTime();
-                evenNanos = entries.isEmpty() ? begin : evenNanos;
-                checkIfDue(archive);
+                evenNanos = before.equals(gathered.next) ? begin : evenNanos;
+                if (archive.manifest().version() > 0) {
+                    settle(archive, gathered);
+                }
             } else if (System.nanoTime() - begin >= target.flush().toNanos()
-                    || backlog.isUrgent() && next.compareTo(end) > 0) {
+                    || requests.isEndNoteDue()
+                    || requests.isDueBefore(gathered.next.value())
+                    || caughtUp && (endNoted || backlog.isUrgent())) {
                 break;
             }
+            check(archive);
         }
-        return closed ? Optional.of(new Gathered()) : Optional.of(gathered);
+        return Optional.of(closed ? new Gathered(from) : gathered);
     }
 
-    private void checkIfDue(Archive archive) throws IOException {
-        if (System.nanoTime() - checkedNanos >= CHECK.toNanos()) {
-            checkedNanos = System.nanoTime();
+    private boolean endsGathering(Gathered gathered, ArchiveManifest manifest, boolean caughtUp) {
+        // Until the first manifest is confirmed, any empty directory passes for the archive.
+        return gathered.stopped
+                || hasLeftBefore(gathered.next)
+                || !gathered.isEmpty() && (isDemotedBefore(gathered.next) || caughtUp && manifest.version() == 0)
+                || caughtUp && !isHurried() && (lacksUpgradedState(manifest) || upkeep.isRepairDue());
+    }
+
+    /** Returns false if the log cannot be read from there. A leader that is deposed keeps what it has read, because it may have no successor. */
+    private boolean readInto(Gathered gathered, Archive archive) throws IOException {
+        long asked = System.nanoTime();
+        try {
+            source.checkLeads();
+            Optional<LogSlice> slice = source.read(
+                    gathered.next,
+                    RECORD,
+                    requests.isEndNoteDue() || hasLeftBefore(gathered.next) ? Duration.ZERO : IDLE);
+            if (slice.isPresent()) {
+                add(slice.get().entries(), gathered, archive, asked);
+            }
+            return slice.isPresent();
+        } catch (StandbyLostException | ReadUnavailableException e) {
+            if (gathered.worthConfirming == 0) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    private void add(List<LogEntry> read, Gathered gathered, Archive archive, long askedNanos) throws IOException {
+        List<LogEntry> entries = source.beforeStop(read);
+        if (!entries.isEmpty()) {
+            date(archive, entries);
+            Bytes payload = source.encode(0, entries, target.compression());
+            LogRecord.sessionless(EntryKind.SHIPPED, payload).encoded().writeTo(gathered.records);
+            gathered.first = gathered.first.or(() -> Optional.of(entries.get(0)));
+            gathered.last = Optional.of(entries.get(entries.size() - 1));
+            gathered.askedNanos = askedNanos;
+            gathered.worthConfirming = SlotSource.worthConfirming(entries, gathered.worthConfirming);
+            gathered.next = gathered.last.get().lsn().next();
+        }
+        gathered.stopped = entries.size() < read.size();
+        if (!read.isEmpty()) {
+            LogEntry latest = read.get(Math.min(entries.size(), read.size() - 1));
+            readUpTo = archive.manifest().times().of(latest.lsn(), latest.timestampMillis());
+        }
+    }
+
+    private void check(Archive archive) throws IOException {
+        if (!closed && !isHurried()) {
             checkFailed = failures == 0;
-            config.checkArchivePlace(target.place());
-            archive.checkPresent();
+            upkeep.check(archive, config);
             checkFailed = false;
         }
     }
@@ -303,7 +425,13 @@ final class Archiver extends RetryingSender {
         if (written) {
             evenNanos = gathered.askedNanos;
             archived = last.lsn().value();
-            wrote(gathered.worthConfirming);
+            if (endNoted) {
+                archive.forgetEnds();
+                endNoted = false;
+            }
+            if (!gathered.stopped && leaving.isEmpty()) {
+                wrote(gathered.worthConfirming);
+            }
         }
         return written;
     }
@@ -316,20 +444,15 @@ final class Archiver extends RetryingSender {
         problem = Optional.empty();
     }
 
-    private static long timeOfEnd(ArchiveManifest manifest) {
-        return manifest.pieces().stream()
-                .mapToLong(ArchivePiece::toMillis)
-                .max()
-                .orElse(0);
-    }
-
     private boolean isStateDue(ArchiveManifest manifest) {
         long latest = manifest.pieces().stream()
                 .filter(piece -> piece.kind() == Kind.STATE || piece.first().value() == 1)
                 .mapToLong(piece -> piece.kind() == Kind.STATE ? piece.toMillis() : piece.fromMillis())
                 .max()
                 .orElse(0);
-        return timeOfEnd(manifest) - latest >= target.state().toMillis() || lacksUpgradedState(manifest);
+        return manifest.endMillis() - latest >= target.state().toMillis()
+                || lacksUpgradedState(manifest)
+                || upkeep.isRepairDue();
     }
 
     /** With a state after an upgrade, later points are restored without the old apply version. Lower feature levels do not record the upgrade. */
@@ -338,7 +461,13 @@ final class Archiver extends RetryingSender {
                 && source.shard().status().versions().featureLevel() >= VersionSupport.OWNERSHIP;
     }
 
-    private boolean writeState(Archive archive) throws IOException {
+    /**
+     * Returns false if another writer has changed the archive, or this archiver ends.
+     *
+     * @param optional whether the log can go on without it; such a copy is given up for entries that are awaited
+     */
+    private boolean writeState(Archive archive, boolean optional) throws IOException {
+        long begin = System.nanoTime();
         log.info("[{}] the whole state is archived to {}", source.name(), target.place());
         Archive.PieceWriter writer = archive.begin(
                 Kind.STATE,
@@ -349,10 +478,10 @@ final class Archiver extends RetryingSender {
                         unique()));
         ByteArrayOutputStream records = new ByteArrayOutputStream();
         Copy[] copy = new Copy[1];
+        boolean[] whole = {false};
         source.shard().shipping().copyState(random.nextLong(1, Long.MAX_VALUE), RECORD.maxBytes(), part -> {
             copy[0] = part.copy();
             if (part.number() == 0 && !source.isActiveAt(copy[0].lsn())) {
-                closed = true;
                 return false;
             }
             try {
@@ -367,17 +496,76 @@ final class Archiver extends RetryingSender {
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
-            return !closed;
+            whole[0] = part.last();
+            return !closed && leaving.isEmpty() && !(optional && requests.isPending());
         });
-        if (closed) {
-            return false;
+        if (closed || !whole[0]) {
+            archive.abandon();
+            if (!optional) {
+                closed = true;
+            }
+            return !closed;
         }
+        upkeep.wroteState(begin);
         Lsn lsn = copy[0].lsn();
         long time = copy[0].clusterTimeMillis();
         if (lsn.compareTo(archive.manifest().logEnd()) > 0) {
             date(archive, lsn, source.shard().status().epoch(), time);
         }
         return writer.finish(new Archive.Content(lsn, lsn, time, time, copy[0].history()));
+    }
+
+    Lsn archived() {
+        return new Lsn(archived);
+    }
+
+    Optional<ArchiveDamage> damage() {
+        return leaving.isPresent() || finished ? Optional.empty() : upkeep.damage();
+    }
+
+    @Override
+    public boolean serves(SlotSource other) {
+        return leaving.isEmpty() && super.serves(other);
+    }
+
+    /** Lets it write the entries that are applied by now, and then end. It does not try again after a failure. */
+    synchronized void leave() {
+        if (leaving.isEmpty()) {
+            leaving = Optional.of(
+                    new Leaving(System.nanoTime(), source.shard().status().applied()));
+            requests.wake();
+        }
+    }
+
+    /** After {@link #leave}: returns why entries that this node has read as the leader may be missing. */
+    Optional<String> awaitLastWrite(long deadlineNanos) {
+        boolean leads = !finished && source.shard().status().leads();
+        if (allFailures > 0 && problem.isPresent()) {
+            return problem.filter(why -> leads); // A place that is down must not delay the node's stop.
+        }
+        return requests.awaitFinish(leaving.orElseThrow().last().value(), deadlineNanos)
+                .filter(why -> leads);
+    }
+
+    /** Interrupts it if it began to leave at least this long ago, and returns whether it has ended. */
+    boolean expire(Duration limit) {
+        if (!finished
+                && leaving.filter(it -> System.nanoTime() - it.sinceNanos() >= limit.toNanos())
+                        .isPresent()) {
+            interrupt();
+        }
+        return finished;
+    }
+
+    @Override
+    public void dismiss() {
+        resign();
+    }
+
+    @Override
+    public void resign() {
+        leave();
+        source.shard().shipping().sendingEnded(source.slot());
     }
 
     @Override

@@ -45,7 +45,7 @@ abstract class RetryingSender implements Runnable, SlotSender {
     }
 
     @Override
-    public final boolean serves(SlotSource other) {
+    public boolean serves(SlotSource other) {
         return thread.isAlive() && source.equals(other);
     }
 
@@ -69,8 +69,13 @@ abstract class RetryingSender implements Runnable, SlotSender {
 
     @Override
     public final void close() {
+        interrupt();
+        source.shard().shipping().sendingEnded(source.slot());
+    }
+
+    /** Stops the thread, and leaves the slot's progress to a sender that may have replaced this one. */
+    final void interrupt() {
         closed = true;
         thread.interrupt();
-        source.shard().shipping().sendingEnded(source.slot());
     }
 }

@@ -20,7 +20,12 @@ interface SlotSender extends AutoCloseable {
         close();
     }
 
-    /** Ends since another node goes on, or this one does later. */
+    /** Ends since this node no longer leads the shard. */
+    default void resign() {
+        close();
+    }
+
+    /** Ends at once. Another node goes on, or this one does later. */
     @Override
     void close();
 }

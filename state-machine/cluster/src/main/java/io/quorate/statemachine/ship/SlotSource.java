@@ -186,7 +186,11 @@ record SlotSource(HostedShard shard, String slot, String target) {
 
     /** Lets the log up to an entry go. */
     CompletableFuture<AppendOutcome> confirm(long lsn) {
-        return shard.changeSlot(new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(lsn), 0), PATIENCE);
+        return confirm(lsn, PATIENCE);
+    }
+
+    CompletableFuture<AppendOutcome> confirm(long lsn, Duration timeout) {
+        return shard.changeSlot(new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(lsn), 0), timeout);
     }
 
     /**
@@ -240,7 +244,7 @@ record SlotSource(HostedShard shard, String slot, String target) {
         return place().equals(lsn);
     }
 
-    private Lsn place() {
+    Lsn place() {
         return shard.slots().stream()
                 .filter(status -> status.slot().name().equals(slot))
                 .map(status -> status.slot().confirmed())

@@ -42,6 +42,7 @@ public final class StandbyShippers implements AutoCloseable {
     private final RandomGenerator random;
     private final ThreadOwner threads;
     private final Map<Key, SlotSender> running = new HashMap<>();
+    private final RunningArchives archives = new RunningArchives(this::archiverOf);
     private boolean closed;
     private volatile Introductions introductions = (primary, slot, target, ask) -> () -> false;
 
@@ -88,6 +89,23 @@ public final class StandbyShippers implements AutoCloseable {
         introductions = next;
     }
 
+    /** Returns the archives that this node writes. */
+    public RunningArchives archives() {
+        return archives;
+    }
+
+    /** An archive may end before the next {@link #look} has begun it. */
+    private synchronized Optional<Archiver> archiverOf(SlotSource source) {
+        Key key = new Key(source.shard().descriptor().groupId(), source.slot(), Slot.Condition.ACTIVE);
+        if (closed) {
+            return Optional.empty();
+        }
+        if (running.containsKey(key) && !running.get(key).serves(source)) {
+            running.remove(key).dismiss();
+        }
+        return Optional.of((Archiver) running.computeIfAbsent(key, absent -> begin(source, key.condition())));
+    }
+
     /** Returns a link for notes, which connects at its first use. */
     public NoteLink noteLink(String address) {
         return new NoteLink(() -> connect.apply(address));
@@ -118,13 +136,14 @@ public final class StandbyShippers implements AutoCloseable {
             if (over && led.contains(entry.getKey().group())) {
                 entry.getValue().dismiss();
             } else if (over) {
-                entry.getValue().close();
+                entry.getValue().resign();
             }
             return over;
         });
         if (!closed) {
             wanted.forEach((key, source) -> running.computeIfAbsent(key, absent -> begin(source, key.condition())));
         }
+        archives.expire();
         pushBack(shards.stream()
                 .filter(shard -> shard.ordering() == Ordering.TOTAL)
                 .toList());
@@ -158,12 +177,12 @@ public final class StandbyShippers implements AutoCloseable {
         Map<UUID, Rejected> refusals = new HashMap<>();
         running.forEach((key, sender) -> sender.backPressure().ifPresent(why -> refusals.put(key.group(), why)));
         for (HostedShard shard : shards) {
-            shard.shipping()
-                    .pushBack(
-                            refusals.isEmpty()
-                                    ? Optional.empty()
-                                    : Optional.ofNullable(
-                                            refusals.get(shard.descriptor().groupId())));
+            archives.pushBack(
+                    shard,
+                    refusals.isEmpty()
+                            ? Optional.empty()
+                            : Optional.ofNullable(
+                                    refusals.get(shard.descriptor().groupId())));
         }
     }
 
@@ -201,7 +220,9 @@ public final class StandbyShippers implements AutoCloseable {
     private SlotSender begin(SlotSource source, Slot.Condition condition) {
         SlotSender sender;
         if (ArchiveTarget.isOne(source.target())) {
-            sender = new Archiver(source, config, BACKOFF, random.nextLong(), threads);
+            Archiver archiver = new Archiver(source, config, BACKOFF, random.nextLong(), threads, archives);
+            archives.add(archiver);
+            sender = archiver;
         } else if (condition == Slot.Condition.ACTIVE) {
             sender = new StandbyShipper(source, connect, introductions, BACKOFF, random.nextLong(), threads);
         } else {
@@ -211,10 +232,19 @@ public final class StandbyShippers implements AutoCloseable {
         return sender;
     }
 
+    /** Begins no more senders, and waits some seconds for the archives to get what their shards have applied. */
+    public void drainArchives() {
+        synchronized (this) {
+            closed = true;
+        }
+        archives.drain();
+    }
+
     @Override
     public synchronized void close() {
         closed = true;
         running.values().forEach(SlotSender::close);
         running.clear();
+        archives.close();
     }
 }

@@ -341,6 +341,12 @@ public final class LineageKeeper implements AutoCloseable {
         return obstacle.map(new FamilyFindings(restored, familyOf(restored))::describeHeld);
     }
 
+    /** Returns true if a shard and another log are independent of each other, so that neither has taken the other's place. */
+    public boolean isSeparateFrom(HostedShard replica, LogHistory other) {
+        FamilyMember member = LocalFamilies.memberOf(replica);
+        return familyOf(member).areSeparate(member.history(), other);
+    }
+
     /** Returns true if a restore has left this shard a standby. */
     public boolean isHeld(HostedShard replica) {
         FamilyMember member = LocalFamilies.memberOf(replica);

@@ -5,7 +5,6 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.admin.EachReplica;
-import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.LogOps;
@@ -324,7 +323,8 @@ public final class ClusterAdmin implements AutoCloseable {
      * Has each voter of a shard write and delete a small object at the place of an archive.
      *
      * @return a warning for each follower that cannot, and for each node that did not check
-     * @throws AdminException {@code REFUSED} if the leader cannot, or if the voters do not share the directory of a new archive
+     * @throws AdminException {@code REFUSED} if the leader cannot, if the place has another shard's archive, or if the voters do not
+     *     share the directory of a new archive
      */
     public List<String> checkArchive(ShardId shard, String place) {
         return ArchiveChecks.askVoters(calls, shard, place);
@@ -397,9 +397,9 @@ public final class ClusterAdmin implements AutoCloseable {
         return OutcomeOperations.ask(calls, shard, Optional.of(slot), first, last);
     }
 
-    /** Removes a shard with its data and waits until it is gone. */
+    /** As {@link TypedAdmin#removeShard}; the warnings go to the listener for progress. */
     public void removeShard(ShardId shard) {
-        new ShardRemoval(calls, progress).remove(shard);
+        typed.removeShard(shard).warnings().forEach(progress);
     }
 
     /** @deprecated use {@link TypedAdmin#leader} */

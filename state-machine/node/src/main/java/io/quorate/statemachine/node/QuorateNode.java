@@ -569,6 +569,7 @@ public final class QuorateNode implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         shippers.introduceWith(lineage.get().notes());
+        shippers.archives().recognizeCopiesWith(lineage.get()::isSeparateFrom);
     }
 
     private StreamLimits limits() {
@@ -708,6 +709,7 @@ public final class QuorateNode implements AutoCloseable {
     public void close() throws IOException {
         Cleanup.all(
                 () -> bootstrap.ifPresent(ClusterBootstrap::close),
+                shippers::drainArchives,
                 modules::stop,
                 client::close,
                 members::close,

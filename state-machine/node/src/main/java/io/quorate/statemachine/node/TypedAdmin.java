@@ -4,12 +4,14 @@ import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
+import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.NodeInfo;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.SkipInfo;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.AdminReplies;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Digest;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.LeaderMove;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
@@ -28,6 +30,7 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
+import io.quorate.statemachine.node.ops.ArchiveEndings;
 import io.quorate.statemachine.node.ops.SlotOperations;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
@@ -196,14 +199,31 @@ public final class TypedAdmin {
     }
 
     /**
-     * Changes a replication slot.
+     * Changes a replication slot. Dropping or pausing that of an archive first completes the archive, or warns of what it lacks.
      *
      * @return its {@code lsn}, from which on the change counts
      * @throws AdminException {@code REFUSED} if it makes no sense, such as a second slot of one name, or a slot that does not exist. A
      *     repeated drop is therefore refused, because it cannot be told from a misspelled name
      */
     public Logged changeSlot(ShardId shard, SlotCommand command) {
-        return calls.onLeader(LogOps.CHANGE_SLOT, LogOps.SlotChange.of(shard, command));
+        LogOps.SlotChange change = LogOps.SlotChange.of(shard, command);
+        return calls.onLeader(
+                LogOps.CHANGE_SLOT,
+                SlotOperations.stopsReader(command)
+                        ? change.waitingForArchive(ArchiveEndings.waitMillis(calls))
+                        : change);
+    }
+
+    /** Completes a shard's archives, removes it with its data, and waits until it is gone. An archive that cannot be completed is a warning. */
+    public AdminReplies.Removed removeShard(ShardId shard) {
+        List<String> warnings = ArchiveEndings.beforeRemoval(calls, shard);
+        try {
+            new ShardRemoval(calls, progress).remove(shard);
+        } catch (AdminException e) {
+            warnings.forEach(progress); // The removal may have begun, and a repeated call would find no archive.
+            throw e;
+        }
+        return new AdminReplies.Removed(warnings);
     }
 
     /**
@@ -220,9 +240,22 @@ public final class TypedAdmin {
         return calls.onLeader(LogOps.PROMOTE, new LogOps.Promote(shard, true));
     }
 
-    /** Makes a standby of a shard: it takes no more appends, and its own standby gets the rest. Answers with its last {@code lsn}. */
+    /** Makes a standby of a shard: it takes no more appends, and its standbys and archives get the rest. Answers with its last {@code lsn}. */
     public Switchover demoteShard(ShardId shard) {
-        return calls.onLeader(LogOps.DEMOTE, new LogOps.Demote(shard, Optional.empty(), Optional.empty()));
+        Switchover it = calls.onLeader(LogOps.DEMOTE, new LogOps.Demote(shard, Optional.empty(), Optional.empty()));
+        return new Switchover(
+                it.guarded(),
+                it.fenced(),
+                it.standby(),
+                it.copying(),
+                it.life(),
+                it.history(),
+                it.fork(),
+                it.lsn(),
+                it.diverged(),
+                it.primary(),
+                it.heardMillis(),
+                ArchiveEndings.afterDemotion(calls, shard));
     }
 
     /**

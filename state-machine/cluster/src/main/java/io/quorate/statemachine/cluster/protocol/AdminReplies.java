@@ -15,8 +15,20 @@ import java.util.Optional;
 
 /** The results of admin calls. Later releases may add components, so programs should only read these records. API: stable. */
 public final class AdminReplies {
-    /** The position in a shard's log at which an operation took effect. */
-    public record Logged(Lsn lsn) {}
+    /**
+     * The position in a shard's log at which an operation took effect.
+     *
+     * @param warnings what an archive lacks, if the operation has dropped or paused its slot
+     */
+    public record Logged(Lsn lsn, @IfSet List<String> warnings) {
+        /** Creates a result without warnings. */
+        public Logged(Lsn lsn) {
+            this(lsn, List.of());
+        }
+    }
+
+    /** The removal of a shard. Its warnings say what the shard's archives lack. */
+    public record Removed(List<String> warnings) {}
 
     /**
      * A replication slot, whose condition is {@code active}, {@code paused} or {@code invalidated}.
@@ -79,7 +91,8 @@ public final class AdminReplies {
      *
      * @param lsn its own first entry after a promotion, and its last entry after a demotion
      * @param primary how far the former primary was when it was last heard, {@code heardMillis} ago
-     * @param notCarriedOver what a promoted standby lacks of its former primary, such as voters, standbys and striped files
+     * @param notCarriedOver what a promoted standby lacks of its former primary, such as voters, standbys and striped files; after a
+     *     demotion, the entries that the shard's archives lack
      */
     public record Switchover(
             @IfSet boolean guarded,

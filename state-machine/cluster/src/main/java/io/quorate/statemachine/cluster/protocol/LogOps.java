@@ -77,6 +77,10 @@ public final class LogOps {
     public static final AdminOperation<Probe, Probed> CHECK_ARCHIVE = new AdminOperation<>(
             "archive.check", Probe.class, Probed.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
 
+    /** Completes the archives of a shard that is demoted or about to be removed. The latter then refuses writes for some seconds. */
+    public static final AdminOperation<Complete, Completed> COMPLETE_ARCHIVES =
+            change("archive.complete", Complete.class, Completed.class);
+
     public record Of(ShardId shard) implements ShardRequest {}
 
     public record Query(
@@ -159,8 +163,19 @@ public final class LogOps {
             Lsn lsn,
             long maxBytes,
             @OrEmpty String target,
-            boolean awaited)
+            boolean awaited,
+            @IfSet long archiveWaitMillis)
             implements ShardRequest {
+        public SlotChange(
+                ShardId shard, String slot, String operation, Lsn lsn, long maxBytes, String target, boolean awaited) {
+            this(shard, slot, operation, lsn, maxBytes, target, awaited, 0);
+        }
+
+        /** Returns the same with a limit on the wait for an archive that the change stops. */
+        public SlotChange waitingForArchive(long millis) {
+            return new SlotChange(shard, slot, operation, lsn, maxBytes, target, awaited, millis);
+        }
+
         public static SlotChange of(ShardId shard, SlotCommand it) {
             return new SlotChange(
                     shard, it.slot(), it.operation().name(), it.lsn(), it.maxBytes(), it.target(), it.awaited());
@@ -217,7 +232,16 @@ public final class LogOps {
     /** It has no bytes if it is not ready yet, and the state's LSN if it is the last. */
     public record Page(Optional<Bytes> bytes, Optional<Lsn> lsn) {}
 
-    public record Probe(String place, Optional<Marker> marker) {}
+    public record Complete(ShardId shard, long waitMillis) implements ShardRequest {}
+
+    public record Completed(List<String> shortfalls) {}
+
+    /** @param writer the shard that is to be archived there, for its leader; nodes of 0.5 ignore it */
+    public record Probe(String place, Optional<Marker> marker, Optional<ShardId> writer) {
+        public Probe(String place, Optional<Marker> marker) {
+            this(place, marker, Optional.empty());
+        }
+    }
 
     /** An object by which nodes find out whether they share a directory. Nodes of 0.4 ignore it. */
     public record Marker(UUID id, MarkerStep step) {}

@@ -5,8 +5,10 @@ import io.quorate.statemachine.cluster.protocol.LogOps.Marker;
 import io.quorate.statemachine.cluster.protocol.LogOps.MarkerStep;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.RunningArchives;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -36,9 +38,19 @@ public final class ArchiveChecks {
     private ArchiveChecks() {}
 
     /** On a node. */
-    static LogOps.Probed probe(Function<String, ArchiveStore> archives, LogOps.Probe request) {
+    static LogOps.Probed probe(
+            Function<String, ArchiveStore> archives, LogOps.Probe request, LocalNode node, RunningArchives running) {
         try {
             ArchiveStore store = archives.apply(request.place());
+            // A standby may not have the owner's timeline yet. Its leader checks again after the promotion.
+            Optional<HostedShard> writer = request.writer()
+                    .flatMap(shard -> node.host().flatMap(host -> host.find(shard)))
+                    .filter(shard -> !shard.shipping().standing().standby());
+            Optional<String> objection =
+                    writer.isPresent() ? running.objection(writer.get(), store, request.place()) : Optional.empty();
+            if (objection.isPresent()) {
+                return new LogOps.Probed(objection, Optional.empty());
+            }
             Optional<Marker> marker = request.marker();
             if (marker.filter(it -> it.step() == MarkerStep.REMOVE).isEmpty()) {
                 WriteProbe.check(store);
@@ -91,7 +103,7 @@ public final class ArchiveChecks {
             LogOps.Probed answer = calls.call(
                     address,
                     LogOps.CHECK_ARCHIVE,
-                    request(place, marker, MarkerStep.LEAVE),
+                    new LogOps.Probe(place, marker.map(id -> new Marker(id, MarkerStep.LEAVE)), Optional.of(shard)),
                     ClusterCalls.remaining(deadline));
             if (answer.problem().isPresent()) {
                 throw new AdminException(

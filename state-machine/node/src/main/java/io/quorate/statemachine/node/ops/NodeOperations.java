@@ -145,7 +145,12 @@ public final class NodeOperations implements AdminHandler {
             AdminJson.read(call, Credential.class).requireOperator(access, asker);
             return EMPTY;
         });
-        serve(LogOps.CHECK_ARCHIVE, request -> ArchiveChecks.probe(preloads.archives(), request));
+        serve(
+                LogOps.CHECK_ARCHIVE,
+                request -> ArchiveChecks.probe(preloads.archives(), request, node, shippers.archives()));
+        serve(LogOps.COMPLETE_ARCHIVES, request -> ArchiveEndings.complete(shard(request), request, shippers));
+        status().report(() ->
+                shippers.archives().damaged().stream().map(ArchiveFindings::of).toList());
         serveMetadata();
         serveReplicas(preloads);
         serveLogs(shippers);

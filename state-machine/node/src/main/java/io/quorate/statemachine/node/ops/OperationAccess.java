@@ -31,6 +31,7 @@ final class OperationAccess {
             "digest",
             "verify",
             "leader.transfer",
+            "archive.complete",
             "shard.promote",
             "shard.demote");
 

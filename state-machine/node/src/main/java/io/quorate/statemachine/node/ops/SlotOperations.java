@@ -11,6 +11,7 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveEnding;
 import io.quorate.statemachine.ship.PlaceRefusedException;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
@@ -101,6 +102,10 @@ public final class SlotOperations {
                         .noneMatch(status -> status.slot().name().equals(command.slot()))) {
             return new Logged(shard.status().applied());
         }
+        Optional<ArchiveEnding> ending = stopsReader(command)
+                ? shippers.archives().ending(shard, command.slot(), ArchiveEndings.waitOf(request.archiveWaitMillis()))
+                : Optional.empty();
+        ending.ifPresent(ArchiveEnding::flush);
         AppendOutcome outcome = shard.changeSlot(command, timeout).join();
         long lsn = outcome instanceof AppendOutcome.Committed logged && existsAsAsked(shard, command)
                 ? logged.lsn().value()
@@ -108,7 +113,13 @@ public final class SlotOperations {
         if (command.operation() == Operation.DROP) {
             lineage.ifPresent(keeper -> keeper.dropped(shard, command.slot()));
         }
-        return new Logged(new Lsn(lsn));
+        return new Logged(
+                new Lsn(lsn), ending.map(it -> it.stoppedAt(new Lsn(lsn))).orElse(List.of()));
+    }
+
+    /** Returns whether a change ends the reading from a slot. */
+    public static boolean stopsReader(SlotCommand command) {
+        return command.operation() == Operation.DROP || command.operation() == Operation.PAUSE;
     }
 
     /** A watcher confirms the version of a change, which is a revision. */

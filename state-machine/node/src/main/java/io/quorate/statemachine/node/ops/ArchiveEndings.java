@@ -1,0 +1,112 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import java.time.Duration;
+import java.util.List;
+
+/** Both sides of the call that completes a shard's archives when it is removed or demoted. It never fails the operation. Blocking. */
+public final class ArchiveEndings {
+    /** For a command of release 0.5, which does not say how long it waits. */
+    private static final Duration DEFAULT_WAIT = Duration.ofSeconds(5);
+
+    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+
+    private ArchiveEndings() {}
+
+    /** Returns how long a leader may wait for an archive, so that a place that hangs does not make the call time out. */
+    public static long waitMillis(ClusterCalls calls) {
+        return Math.max(1, calls.timeout().toMillis() / 4);
+    }
+
+    static Duration waitOf(long requestedMillis) {
+        return requestedMillis <= 0 ? DEFAULT_WAIT : Duration.ofMillis(Math.min(requestedMillis, MAX_WAIT.toMillis()));
+    }
+
+    /** On the leader. */
+    static LogOps.Completed complete(HostedShard shard, LogOps.Complete request, StandbyShippers shippers) {
+        VersionOperations.checkLeads(shard);
+        return new LogOps.Completed(shippers.archives().complete(shard, waitOf(request.waitMillis())));
+    }
+
+    /** Returns what the archives of a demoted shard lack. */
+    public static List<String> afterDemotion(ClusterCalls calls, ShardId shard) {
+        try {
+            return complete(calls, shard, SlotOperations.ask(calls, shard));
+        } catch (AdminException e) {
+            return List.of("if shard " + shard + " has an archive, that may lack its last entries: " + e.getMessage());
+        }
+    }
+
+    /** Returns what the archives of a shard lack. If they lack nothing, the shard refuses writes for some seconds. */
+    public static List<String> beforeRemoval(ClusterCalls calls, ShardId shard) {
+        if (shard.equals(ShardId.METADATA)) {
+            return List.of(); // Its removal is refused.
+        }
+        return calls.shards(calls.deadline()).stream()
+                .filter(record -> record.descriptor().shard().equals(shard))
+                .filter(record -> record.state() == ShardRecord.State.ACTIVE)
+                .flatMap(record -> complete(calls, shard, slotsOf(calls, record)).stream())
+                .toList();
+    }
+
+    /** Any member will do, because a shard without a leader can be removed too. */
+    private static List<SlotInfo> slotsOf(ClusterCalls calls, ShardRecord record) {
+        ShardId shard = record.descriptor().shard();
+        try {
+            String leader = calls.locateLeader(record.descriptor()).address();
+            return calls.call(leader, LogOps.SLOTS, new LogOps.Of(shard)).slots();
+        } catch (AdminException noLeader) {
+            for (Peer peer : record.descriptor().peers()) {
+                List<SlotInfo> slots = slotsOn(calls, peer, shard);
+                if (!slots.isEmpty()) {
+                    return slots;
+                }
+            }
+            return List.of();
+        }
+    }
+
+    private static List<SlotInfo> slotsOn(ClusterCalls calls, Peer peer, ShardId shard) {
+        try {
+            Duration timeout = Duration.ofMillis(Math.min(waitMillis(calls), 1000));
+            return calls.call(peer, LogOps.SLOTS, new LogOps.Of(shard), timeout).slots();
+        } catch (AdminException downOrWithoutLog) {
+            return List.of();
+        }
+    }
+
+    private static List<String> complete(ClusterCalls calls, ShardId shard, List<SlotInfo> slots) {
+        List<SlotInfo> archives = slots.stream()
+                .filter(slot -> ArchiveTarget.isOne(slot.target()))
+                .toList();
+        if (archives.isEmpty()) {
+            return List.of();
+        }
+        long waitMillis = waitMillis(calls);
+        try {
+            long deadline =
+                    System.nanoTime() + Duration.ofMillis(3 * waitMillis).toNanos();
+            return calls.onLeader(shard, LogOps.COMPLETE_ARCHIVES, new LogOps.Complete(shard, waitMillis), deadline)
+                    .shortfalls();
+        } catch (AdminException e) {
+            String why = e.kind() == AdminError.UNKNOWN_OPERATION
+                    ? "its leader is of an earlier release, and cannot complete it"
+                    : e.getMessage();
+            return archives.stream()
+                    .map(slot -> "the archive at "
+                            + ArchiveTarget.parse(slot.target()).place() + " may lack the entries of shard " + shard
+                            + " after " + slot.confirmed() + ": " + why)
+                    .toList();
+        }
+    }
+}
