@@ -1,7 +1,6 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.ScheduleLedger.PlaceReport;
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import java.time.temporal.ChronoUnit;
@@ -25,12 +24,8 @@ final class ScheduleFindings {
             PlaceReport report = state.ledger().place();
             hanging.or(report::unusable)
                     .or(report::unwritable)
-                    .ifPresent(why -> found.add(finding(
-                            Code.BACKUP_FAILING,
-                            "the schedule cannot use " + place + ": " + why,
-                            NextAction.WAIT,
-                            NextAction.INSPECT,
-                            NextAction.run("backup", "schedule", "{place}"))));
+                    .ifPresent(why ->
+                            found.add(finding(Code.BACKUP_FAILING, "the schedule cannot use " + place + ": " + why)));
             if (!report.damaged().isEmpty()) {
                 found.add(damaged(place, report));
             }
@@ -39,14 +34,11 @@ final class ScheduleFindings {
                 found.add(finding(
                         Code.BACKUP_RETAINED,
                         named(report.lastCopies()) + " in " + place + " may hold writes to " + some(report.lastCopyOf())
-                                + " that the cluster no longer has, and will not expire",
-                        NextAction.INSPECT));
+                                + " that the cluster no longer has, and will not expire"));
             }
             report.undeleted()
-                    .ifPresent(why -> found.add(finding(
-                            Code.BACKUP_RETAINED,
-                            "expired backups stay in " + place + ": " + why,
-                            NextAction.INSPECT)));
+                    .ifPresent(why ->
+                            found.add(finding(Code.BACKUP_RETAINED, "expired backups stay in " + place + ": " + why)));
         });
         return found;
     }
@@ -76,34 +68,27 @@ final class ScheduleFindings {
                 + report.damage().orElse("")
                 + (replaced.equals(report.damaged())
                         ? ""
-                        : "; the rest may be the last copy of writes to " + some(report.lastCopyOf())
-                                + ", so first try 'quorate backup restore --only'");
+                        : "; the rest may be the last copy of writes to " + some(report.lastCopyOf()));
+        ClusterFinding damaged = finding(Code.BACKUP_DAMAGED, message);
         return replaced.isEmpty()
-                ? finding(Code.BACKUP_DAMAGED, message, NextAction.WAIT, NextAction.INSPECT)
-                : finding(Code.BACKUP_DAMAGED, message, NextAction.WAIT, NextAction.INSPECT, delete(place, replaced));
+                ? damaged.withActions(damaged.actions().stream()
+                        .filter(action -> !action.givesUpData())
+                        .toList())
+                : damaged.with("{place}", place)
+                        .with(
+                                "{numbers}",
+                                replaced.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
     private static ClusterFinding unscheduled(ScheduleOps.Wanted wanted) {
         return finding(
                 Code.BACKUP_UNSCHEDULED,
                 "this cluster has no backup schedule, but its shards were restored or promoted from one that had a schedule to "
-                        + wanted.marker().place(),
-                NextAction.run("backup", "schedule", "{place}"),
-                NextAction.run("backup", "schedule", "--remove"));
+                        + wanted.marker().place());
     }
 
-    private static NextAction delete(String place, List<Integer> numbers) {
-        return NextAction.giveUp(
-                "backup",
-                "delete",
-                place,
-                "--number",
-                numbers.stream().map(String::valueOf).collect(Collectors.joining(",")),
-                "--by-cluster");
-    }
-
-    private static ClusterFinding finding(Code code, String message, NextAction... actions) {
-        return new ClusterFinding(code, "", "", message, List.of(actions));
+    private static ClusterFinding finding(Code code, String message) {
+        return new ClusterFinding(code, "", "", message);
     }
 
     private static String named(List<Integer> numbers) {

@@ -166,7 +166,7 @@ class LineageTest {
         awaitStandby("a");
         nodes.stop("b");
 
-        awaitFinding("if that successor is lost", "standby arbiter remove s --force", atA);
+        awaitFinding("does not follow that yet", "standby arbiter remove s --force", atA);
         nodes.run("standby arbiter remove s --force --yes" + atA);
         nodes.run("standby promote s --yes" + atA);
 
@@ -182,7 +182,7 @@ class LineageTest {
         }
 
         assertThat(nodes.attempt("standby promote s --yes" + atA).err()).contains("a rejoin is removing");
-        awaitFinding("if that successor is lost", "standby arbiter remove s", atA);
+        awaitFinding("does not follow that yet", "standby arbiter remove s", atA);
         nodes.run("standby arbiter remove s --yes" + atA);
         nodes.run("standby promote s --yes" + atA);
         nodes.run("kv put s second written" + atA);
@@ -352,9 +352,7 @@ class LineageTest {
             assertThat(refused.err()).contains("has used 240 of its 256 timelines");
             nodes.run("kv put s second written" + atA);
         }
-        nodes.eventually("status" + atA);
 
-        promoteUpTo(primary, 248);
         assertThat(nodes.attempt("status" + atA).out()).contains("timelines_low");
     }
 

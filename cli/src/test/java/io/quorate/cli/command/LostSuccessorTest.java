@@ -213,7 +213,8 @@ class LostSuccessorTest {
     }
 
     private void followTheStepsThatStatusNames() {
-        assertThat(nodes.attempt("status" + atA).out()).contains("successor is lost, run 'quorate standby promote'");
+        assertThat(nodes.attempt("status" + atA).out())
+                .containsSubsequence("If the successor is lost", "quorate standby promote s ");
         nodes.run("standby promote s --yes" + atA);
         await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(
                         nodes.attempt("status --json" + atA).out())

@@ -80,7 +80,7 @@ class SalvageTest {
         for (String id : ids("")) {
             CommandRun status = nodes.attempt("status");
             assertThat(status.status()).isEqualTo(ExitCode.PARTLY.status());
-            assertThat(status.out()).contains("was set aside", "quorate salvage list");
+            assertThat(status.out()).contains("was set aside", "quorate salvage read");
             String source = id.contains("-n3-") ? " --data-directory " + directory.resolve("n3") : "";
             assertThat(read(id, source))
                     .contains(

@@ -8,7 +8,6 @@ import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -140,7 +139,6 @@ public final class RejoinModule implements NodeModule {
                 "",
                 shard,
                 "the rejoin of shard " + shard + " has not finished; what only it had is in "
-                        + plan.saved().place(),
-                List.of(NextAction.WAIT, NextAction.run("standby", "rejoin", shard, "--save", "{file}")));
+                        + plan.saved().place());
     }
 }

@@ -6,7 +6,9 @@ import io.quorate.failover.handover.ModelSite.Finding;
 import io.quorate.failover.handover.SafetyRules.Rule;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.FindingsText;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.wal.ship.ShardGuard;
 import java.util.ArrayList;
@@ -20,6 +22,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** One seed: random commands and faults on three sites, and then an operator who takes the steps that the status advises. */
 final class SiteSimulation {
@@ -202,17 +205,26 @@ final class SiteSimulation {
                 .get(nextSteps.getOrDefault(finding, 0) % finding.actions().size());
     }
 
+    /** Reads the command and its warning from the text that the status prints. */
     private boolean carryOut(Finding finding, NextAction action) {
         ModelSite site = finding.site();
         if (action.kind() != NextAction.Kind.COMMAND) {
             return finding.subject().equals(ClusterFinding.Code.TWO_SIDES.toString()) && giveUp(site);
         }
-        List<String> words = action.command();
+        List<String> printed = FindingsText.lines(
+                List.of(new ClusterFinding(ClusterFinding.Code.UNKNOWN, "", "", finding.subject(), List.of(action))),
+                Advice.UNADDRESSED);
+        List<String> words = printed.stream()
+                .map(line -> line.replaceFirst("^ +(1\\. )?", ""))
+                .filter(line -> line.startsWith("quorate "))
+                .flatMap(line -> Stream.of(line.split(" ")).skip(1))
+                .toList();
+        boolean givesUpData = printed.stream().anyMatch(line -> line.contains("MAY GIVE UP DATA"));
         boolean done = carryOut(site, words);
-        if (action.givesUpData()) {
+        if (givesUpData) {
             rules.acceptDestruction();
         }
-        if (action.givesUpData() && done && List.of("drop", "detach").contains(words.get(1))) {
+        if (givesUpData && done && List.of("drop", "detach").contains(words.get(1))) {
             sites.all.stream()
                     .filter(other -> other.isStandby() && !sites.shipsTo(site, other))
                     .forEach(other -> rules.giveUpWhatOnlyItHas(other, site));
@@ -233,6 +245,7 @@ final class SiteSimulation {
             case "standby detach", "slots drop" -> commands.detach(site, last);
             case "standby arbiter" ->
                 site.shard().orElseThrow().changeGuard(ShardGuard.ABSENT).isEmpty();
+            case "standby demote" -> giveUp(site);
             case "shards remove" -> commands.remove(site);
             case "losses acknowledge" -> site.losses.removeIf(loss -> loss.id().equals(last));
             default -> throw new AssertionError("the operator does not know " + words);

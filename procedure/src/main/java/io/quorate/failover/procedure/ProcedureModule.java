@@ -2,7 +2,6 @@ package io.quorate.failover.procedure;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.Credential;
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -208,11 +207,11 @@ public final class ProcedureModule implements NodeModule {
                         .map(problem -> ", and is delayed (" + problem.error() + ")")
                         .orElse("");
         return new ClusterFinding(
-                ClusterFinding.Code.OPERATION_RUNNING,
-                "",
-                status.subject().contains(" ") ? "" : status.subject(), // No shard's name has a space.
-                message,
-                List.of(NextAction.WAIT, NextAction.INSPECT, NextAction.run("operations", "abort", status.id())));
+                        ClusterFinding.Code.OPERATION_RUNNING,
+                        "",
+                        status.subject().contains(" ") ? "" : status.subject(), // No shard's name has a space.
+                        message)
+                .with("{id}", status.id());
     }
 
     /** Starts and stops workers. It calls no other node, and reads this node's metadata only after that has changed. */

@@ -127,7 +127,7 @@ final class BundleStatus {
         for (String word : action.command()) {
             boolean subject = word.equals(finding.shard()) || word.equals(finding.node());
             inName &= word.matches("[a-z]+") && (words.size() < 2 || words.equals(List.of("standby", "arbiter")));
-            boolean harmless = !words.contains("--") && word.matches("--[a-z-]*|[0-9,]+|\\{[a-z]+}");
+            boolean harmless = word.matches("--[a-z-]+|[0-9,]+|\\{[a-z]+}");
             words.add(inName || subject || harmless ? word : "{omitted}");
         }
         return new NextAction(action.kind(), action.node(), words, action.givesUpData(), action.text());

@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * A command that a finding names. The operator fills in the words in braces from what it has set up and from the other findings, confirms,
+ * A command as the status prints it. The operator fills in the words in braces from what it has set up and from the other findings, confirms,
  * and notes what the command has changed. An instance is used once.
  */
 final class AdvisedCommand {
@@ -55,6 +55,9 @@ final class AdvisedCommand {
             StandbyActions.promote(world, shard.get());
             return false;
         }
+        if (isUnwanted()) {
+            return false;
+        }
         List<String> filled = new ArrayList<>();
         for (String word : words) {
             Optional<String> value = word.startsWith("{") ? valueOf(word) : Optional.of(word);
@@ -86,6 +89,12 @@ final class AdvisedCommand {
             world.ledger.noteSaved(path);
         }
         return saved || words.contains("--data-directory") && NOTHING_THERE.contains(reply.code());
+    }
+
+    /** The operator keeps all declared voters, and has one standby for each shard, so the slot's name is never taken by another. */
+    private boolean isUnwanted() {
+        return is("peers remove") && subject.code().equals("voters_missing")
+                || is("standby attach") && words.contains("{standby}") && words.contains("--name");
     }
 
     private boolean is(String command) {

@@ -53,7 +53,7 @@ class LostPromotionTest {
         try (DamagedCluster cluster = new DamagedCluster()) {
             split(cluster);
             lose(cluster, EntryKind.PROMOTE);
-            assertThat(cluster.attempt("status").text()).contains("repeat 'quorate shards split s'");
+            assertThat(cluster.attempt("status").text()).contains("has not finished", "quorate shards split s ");
 
             cluster.run("shards split s --yes");
 

@@ -48,9 +48,11 @@ record StatusFinding(Subject subject, boolean isNotice, String message) {
                 json.path("givesUpData").asBoolean());
     }
 
-    /** A notice needs no operator, unless it names a command. */
+    /** A notice needs no operator, unless it names a command. A detached standby is not lost, so the operator does not give it up. */
     boolean needsOperator() {
-        return !isNotice || subject.actions().stream().anyMatch(action -> action.kind() == NextAction.Kind.COMMAND);
+        return !isNotice
+                || !subject.code().equals("detachment_unconfirmed")
+                        && subject.actions().stream().anyMatch(action -> action.kind() == NextAction.Kind.COMMAND);
     }
 
     @Override

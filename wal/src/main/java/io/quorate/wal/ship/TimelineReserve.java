@@ -20,13 +20,13 @@ public final class TimelineReserve {
                                 + ", and the rest are kept for a lost primary, a recovery or a restore; copy its data to a new shard");
     }
 
-    /** Returns a warning that follows the shard's name, once half of the reserve is used. */
+    /** Returns a warning that follows the shard's name, as soon as planned demotions are refused. */
     public static Optional<String> warning(LogHistory history) {
-        return left(history) > RESERVED / 2
+        return left(history) > RESERVED
                 ? Optional.empty()
                 : Optional.of(
                         usage(history)
-                                + ", and after the last it cannot be promoted, recovered or restored; copy its data to a new shard");
+                                + ", so it cannot be switched over, split or demoted; after the last it cannot be promoted, recovered or restored");
     }
 
     private static int left(LogHistory history) {

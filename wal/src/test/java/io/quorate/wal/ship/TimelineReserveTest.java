@@ -17,15 +17,13 @@ class TimelineReserveTest {
     void plannedDemotionsEndWhileEmergenciesStillHaveTimelines() {
         FollowedLog log = FollowedLog.primary(GROUP);
         while (TimelineReserve.objectionToDemotion(log.standing().history()).isEmpty()) {
+            assertThat(TimelineReserve.warning(log.standing().history())).isEmpty();
             demoteAndPromote(log);
         }
         assertThat(TimelineReserve.objectionToDemotion(log.standing().history()).orElseThrow())
                 .startsWith("has used 240 of its 256 timelines");
 
-        while (TimelineReserve.warning(log.standing().history()).isEmpty()) {
-            demoteAndPromote(log);
-        }
-        assertThat(log.standing().history().life()).isEqualTo(248);
+        assertThat(TimelineReserve.warning(log.standing().history())).isPresent();
     }
 
     private static void demoteAndPromote(FollowedLog log) {

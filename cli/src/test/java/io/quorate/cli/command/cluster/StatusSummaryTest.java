@@ -413,14 +413,12 @@ class StatusSummaryTest {
             /shards/0 | `problem`:`warning: x`,`problemKind`:`FAILED`            | 5 | shard_down replica_problem
             /shards/0 | `problem`:`warning: x`,`problemKind`:`OF_A_LATER_RELEASE` | 5 | shard_down replica_problem
             ''        | `findings`:[{`code`:`two_sides`,`message`:`x`}]          | 7 | two_sides
-            ''        | `findings`:[{`code`:`of_a_later_release`,`message`:`x`}] | 7 | replica_problem
+            ''        | `findings`:[{`code`:`of_a_later_release`,`message`:`x`}] | 7 | of_a_later_release
             """)
     void eachFaultHasItsCodeAndIsInTheFirstLine(String pointer, String fields, int exit, String codes)
             throws IOException {
         StatusSummary summary = with(pointer, fields);
-        assertThat(summary.status().findings())
-                .extracting(finding -> finding.code().toString())
-                .containsExactly(codes.split(" "));
+        assertThat(summary.status().findings()).extracting(ClusterFinding::name).containsExactly(codes.split(" "));
         assertThat(summary.exitCode().status()).isEqualTo(exit);
         assertThat(summary.text()).contains(summary.status().findings().get(0).message());
     }

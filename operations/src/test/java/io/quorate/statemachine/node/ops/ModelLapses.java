@@ -8,6 +8,7 @@ import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 
 /** Gives a simulation the steps that the status advises for standbys. */
 public final class ModelLapses {
@@ -15,7 +16,8 @@ public final class ModelLapses {
 
     public static List<NextAction> ofFormerPrimary(
             ShardId shard, ShardGuard guard, Optional<LineageKeeper.Successor> successor) {
-        return StandbyLapses.ofFormerPrimary(shard, guard, successor).actions();
+        return StandbyLapses.ofFormerPrimary(shard, new UUID(0, 0), guard, successor)
+                .actions();
     }
 
     public static List<NextAction> ofSilence(ShardId shard) {

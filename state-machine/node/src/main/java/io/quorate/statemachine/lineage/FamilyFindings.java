@@ -22,14 +22,17 @@ record FamilyFindings(FamilyMember member, Family family) {
         if (!member.isHeld(family)) {
             return Optional.empty();
         }
-        return Optional.of(new ClusterFinding(
-                Code.RESTORE_FENCED,
-                "",
-                shard(),
-                describeHeld(member.restoreObstacle(family).orElse("its standby did not answer then")),
-                member.successor(family).isPresent()
-                        ? List.of(NextAction.giveUp("shards", "remove", shard()))
-                        : List.of(NextAction.WAIT, NextAction.giveUp("standby", "promote", shard()))));
+        String why = member.restoreObstacle(family).orElse("its standby did not answer then");
+        ClusterFinding held = new ClusterFinding(Code.RESTORE_FENCED, "", shard(), stateHeld(why));
+        return Optional.of(
+                member.successor(family).isEmpty()
+                        ? held
+                        : held.withActions(
+                                List.of(
+                                        NextAction.giveUp("shards", "remove", shard())
+                                                .explained("If the other side takes writes, remove this one."),
+                                        NextAction.inspect(
+                                                "If that side is gone, or this one is to replace it, run 'quorate standby promote' instead."))));
     }
 
     /** Such a standby hears no primary and waits for none, so nothing else tells that it protects nothing. */
@@ -43,27 +46,32 @@ record FamilyFindings(FamilyMember member, Family family) {
                         shard(),
                         "shard " + shard() + " is a standby that receives nothing, because its primary, "
                                 + link.attachment().primary()
-                                + ", was removed or replaced; it may have writes that the successor lacks",
-                        List.of(NextAction.INSPECT)));
+                                + ", was removed or replaced; it may have writes that the successor lacks"));
     }
 
     /** The entry that set the arbiter was among those that the recovery lost. */
     Optional<ClusterFinding> ofLostArbiter() {
         return new Declarations(member, family)
                 .standbyOfLostArbiter()
-                .map(link -> new ClusterFinding(
-                        Code.ARBITER_PROBLEM,
-                        "",
-                        shard(),
-                        "shard " + shard()
-                                + " has lost its arbiter in a recovery and takes writes without a lease, although the arbiter may promote "
-                                + link.standby()
-                                + "; save what that standby has, remove it, and set up a standby and the arbiter again",
-                        List.of(NextAction.INSPECT)));
+                .map(
+                        link -> new ClusterFinding(
+                                Code.ARBITER_PROBLEM,
+                                "",
+                                shard(),
+                                "shard " + shard()
+                                        + " has lost its arbiter in a recovery and takes writes without a lease, although the arbiter may promote "
+                                        + link.standby(),
+                                List.of(
+                                        NextAction.inspect(
+                                                "Save what that standby has, remove it, and set up a standby and the arbiter again."))));
+    }
+
+    private String stateHeld(String why) {
+        return "shard " + shard() + " is restored as a standby and takes no writes, because " + why;
     }
 
     String describeHeld(String why) {
-        return "shard " + shard() + " is restored as a standby and takes no writes, because " + why
+        return stateHeld(why)
                 + ". If the other side takes writes, remove this one. If that is gone, or this one is to replace it, run"
                 + " 'quorate standby promote " + shard() + "'";
     }
@@ -71,25 +79,27 @@ record FamilyFindings(FamilyMember member, Family family) {
     /** Reports another side that takes writes, as this one or its halves do. */
     static ClusterFinding ofWritableSide(Family family, Side own, Side other, String address) {
         String cause;
+        String outdated = own.shard().value();
         if (family.sites().stream().map(Family.Site::side).anyMatch(family::isSplit)) {
-            cause =
-                    "nothing fences the halves of a split; run 'quorate standby demote' for the shard or the halves at the outdated side";
+            cause = "nothing fences the halves of a split";
+            outdated = "{shard}";
         } else if (family.isReplaced(own) || family.isReplaced(other)) {
-            cause =
-                    "nothing fences a standby that was promoted in its primary's own cluster; run 'quorate standby demote' for the outdated shard";
+            cause = "nothing fences a standby that was promoted in its primary's own cluster";
+            outdated = "{shard}";
         } else if (family.areSeparate(family.historyOf(own), family.historyOf(other))) {
-            cause = "a standby of a copy was promoted before it had caught up; run 'quorate standby demote "
-                    + own.shard() + "' at the outdated one";
+            cause = "a standby of a copy was promoted before it had caught up";
         } else {
-            cause = "one of the two was restored while the other was unreachable; run 'quorate standby demote "
-                    + own.shard() + "' at the outdated one";
+            cause = "one of the two was restored while the other was unreachable";
         }
         return new ClusterFinding(
                 Code.TWO_SIDES,
                 "",
                 own.shard().value(),
                 other + " at " + address + " also takes writes, because " + cause,
-                List.of(NextAction.INSPECT));
+                List.of(
+                        NextAction.inspect("Decide which side is outdated. Each may have writes that the other lacks."),
+                        NextAction.run("standby", "demote", outdated, "--server", "{outdated}")
+                                .explained("Stop the writes of the outdated shard, or of each of its halves.")));
     }
 
     /** @param receivers where this primary's slots ship to */
@@ -136,16 +146,17 @@ record FamilyFindings(FamilyMember member, Family family) {
         if (link.attachment().awaited()) {
             attach.add("--wait");
         }
-        NextAction giveUp = NextAction.giveUp("standby", "detach", shard(), "--name", slot);
+        NextAction giveUp = NextAction.giveUp("standby", "detach", shard(), "--name", slot)
+                .explained("If that standby is lost or no longer needed, give it up.");
         return new ClusterFinding(
                 Code.STANDBY_STOPPED,
                 "",
                 shard(),
-                "shard " + shard() + ": " + Declarations.describeUnfed(link) + "; "
-                        + (split ? "give each half a standby, and" : "attach it, or")
-                        + " give it up with 'quorate standby detach " + shard() + " --name " + slot + "'",
+                "shard " + shard() + ": " + Declarations.describeUnfed(link),
                 split
-                        ? List.of(NextAction.INSPECT, giveUp)
+                        ? List.of(
+                                NextAction.inspect("The halves cannot ship to it, so give each half a standby."),
+                                giveUp)
                         : List.of(NextAction.WAIT, NextAction.run(attach.toArray(String[]::new)), giveUp));
     }
 
@@ -155,9 +166,11 @@ record FamilyFindings(FamilyMember member, Family family) {
                 "",
                 shard(),
                 "shard " + shard() + ": " + link.standby()
-                        + " has not confirmed its detachment, so this shard stops if that is promoted or promotes itself."
-                        + " If it is lost permanently, run 'quorate standby detach " + shard() + " --name "
-                        + Declarations.slotNameOf(link.standby()) + "'",
-                List.of(NextAction.WAIT, NextAction.INSPECT));
+                        + " has not confirmed its detachment, so this shard stops if that is promoted or promotes itself",
+                List.of(
+                        NextAction.WAIT,
+                        NextAction.inspect("Let the two clusters reach each other, or keep the standby off."),
+                        NextAction.run("standby", "detach", shard(), "--name", Declarations.slotNameOf(link.standby()))
+                                .explained("If it is permanently lost, give it up.")));
     }
 }

@@ -2,7 +2,6 @@ package io.quorate.statemachine.stripe;
 
 import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
 import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
-import static io.quorate.statemachine.cluster.status.NextAction.run;
 
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
@@ -111,7 +110,7 @@ record ChunkHealth(List<Shortfall> shortfalls) {
                 "",
                 shard.value(),
                 "shard " + shard + ": its leader has not surveyed the chunks of its striped files yet",
-                List.of(WAIT, NextAction.INSPECT));
+                List.of(WAIT, NextAction.inspect("Read the leader's log.", "raid", "status", shard.value())));
     }
 
     /** Returns the findings that still hold for the shard's present objects and slots. */
@@ -132,18 +131,14 @@ record ChunkHealth(List<Shortfall> shortfalls) {
         String nodes = names(degraded.stream().flatMap(Shortfall::nodes));
         String name = shard.value();
         return new ClusterFinding(
-                Code.STRIPES_DEGRADED,
-                "",
-                name,
-                "shard " + shard + ": striped file '" + degraded.get(0).object().name() + "'"
-                        + (degraded.size() == 1 ? " lacks" : " and " + (degraded.size() - 1) + " more lack")
-                        + " redundancy, because chunks on " + nodes + " are missing or out of reach",
-                List.of(
-                        WAIT,
-                        run("repair", name),
-                        run("raid", "rebuild", name, "--without", nodes),
-                        run("nodes", "add", "{address}"),
-                        run("raid", "rebuild", name, "--without", nodes)));
+                        Code.STRIPES_DEGRADED,
+                        "",
+                        name,
+                        "shard " + shard + ": striped file '"
+                                + degraded.get(0).object().name() + "'"
+                                + (degraded.size() == 1 ? " lacks" : " and " + (degraded.size() - 1) + " more lack")
+                                + " redundancy, because chunks on " + nodes + " are missing or out of reach")
+                .with("{nodes}", nodes);
     }
 
     /** The leader deletes an old segment as soon as no slot needs it. */
@@ -154,10 +149,14 @@ record ChunkHealth(List<Shortfall> shortfalls) {
                                 slots.stream()
                                         .filter(slot -> slot.holdsBack()
                                                 && slot.confirmed().compareTo(segment.last()) < 0)
-                                        .map(slot -> giveUp("slots", "drop", shard.value(), slot.name())),
+                                        .map(
+                                                slot -> giveUp("slots", "drop", shard.value(), slot.name())
+                                                        .explained(
+                                                                "Unless you can bring back a disk with its chunks, give up the reader that needs it.")),
                                 Stream.of(WAIT))
                         .toList())
-                .orElseGet(() -> List.of(giveUp("raid", "delete", shard.value(), file)));
+                .orElseGet(() -> List.of(giveUp("raid", "delete", shard.value(), file)
+                        .explained("Unless you can bring back a disk with its chunks, delete the file.")));
         return new ClusterFinding(
                 Code.STRIPES_LOST,
                 "",

@@ -81,7 +81,7 @@ class NeighborsTest {
         primary.remove();
 
         assertThat(inheritedBy(successor)).singleElement().satisfies(finding -> assertThat(finding.message())
-                .contains(first.side.toString(), "attach it"));
+                .contains(first.side.toString(), "receives nothing now"));
         assertThat(inheritedBy(promotedLocally("drill"))).isEmpty();
         assertThat(primary.family.mustWatch(primary.side, first.side)).isTrue();
     }

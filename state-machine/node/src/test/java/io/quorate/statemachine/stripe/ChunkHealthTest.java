@@ -133,6 +133,7 @@ class ChunkHealthTest {
                         .findings(SHARD, listing(segment), slots)
                         .get(0)
                         .actions())
+                .map(action -> action.explained(""))
                 .containsExactly(NextAction.giveUp("slots", "drop", "s", "behind"), NextAction.WAIT);
     }
 }

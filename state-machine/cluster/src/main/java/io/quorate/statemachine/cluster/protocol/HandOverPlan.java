@@ -68,15 +68,7 @@ public record HandOverPlan(
 
     /** Says what is unfinished, and what to do. */
     public String describe() {
-        if (stage == Stage.ABORTING) {
-            return "its " + (isSplit() ? "split" : "switchover")
-                    + " has not finished, and is being undone: unless a command still does that, run 'quorate "
-                    + (isSplit() ? "shards split " + shard : "standby switchover " + shard + " ADDRESS")
-                    + " --abort'";
-        }
-        return "its " + (isSplit() ? "split" : "switchover")
-                + " has not finished, and it may take no writes: unless the command still runs," + " repeat 'quorate "
-                + (isSplit() ? "shards split " + shard : "standby switchover " + shard + " ADDRESS")
-                + "', or add --abort";
+        return "its " + (isSplit() ? "split" : "switchover") + " has not finished, and "
+                + (stage == Stage.ABORTING ? "is being undone" : "it may take no writes");
     }
 }

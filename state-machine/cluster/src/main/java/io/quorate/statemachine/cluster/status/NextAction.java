@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  *
  * @param node the node to start; empty for other kinds
  * @param command the arguments after {@code quorate}, for the same cluster unless they include {@code --server}. {@code {file}}
- *     stands for a new file, and another word in braces for a value that only the operator knows, unless it follows {@code --}. An
+ *     stands for a new file, and another word in braces for a value that only the operator knows. An
  *     inspection may have a command that changes nothing. Empty for other kinds
  * @param givesUpData whether the step may give up acknowledged writes, so that an operator must decide on it
  * @param text whole sentences that tell a person what to do, or when to run the command. They quote no user data, because debug bundles

@@ -38,6 +38,7 @@ import java.util.stream.Stream;
  *     {@code standby} and {@code appliedLsn}, may then be outdated
  * @param neededVersions absent for a witness and a gossip replica, in the brief form, and from a node of release 0.3 or earlier
  * @param transfer the checkpoint that it fetches; absent if a Raft leader pushes one, and from a node of release 0.5 or earlier
+ * @param haltedAt the entry that its application cannot apply, or that a skip holds; absent from a node of release 0.5 or earlier
  */
 public record ReplicaStatus(
         ShardId shard,
@@ -73,7 +74,8 @@ public record ReplicaStatus(
         @IfSet String problemKind,
         @IfSet boolean catchingUp,
         Optional<NeededVersions> neededVersions,
-        Optional<TransferStatus> transfer) {
+        Optional<TransferStatus> transfer,
+        Optional<Lsn> haltedAt) {
     public ReplicaStatus {
         consensus = consensus.isEmpty() ? Consensus.RAFT.engine() : consensus;
         peers = List.copyOf(peers);
@@ -150,6 +152,7 @@ public record ReplicaStatus(
                 problemKind,
                 catchingUp,
                 neededVersions,
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -20,21 +20,16 @@ public record Advice(List<String> servers, List<String> credentials) {
 
     private static final int MAX_SERVERS = 3;
     private static final String SERVER = "--server";
-    private static final Map<String, String> PLACEHOLDERS = Map.of(
-            "{file}",
-            "a new file",
-            "{omitted}",
-            "the value that 'quorate status' prints",
-            "{directory}",
-            "the node's data directory",
-            "{lost}",
-            "the names of the lost nodes, separated by commas",
-            "{place}",
-            "a new directory or s3:// location",
-            "{primary}",
-            "the HOST:PORT of a node in the primary's cluster",
-            "{standby}",
-            "the HOST:PORT of a node in the standby's cluster");
+    private static final Map<String, String> PLACEHOLDERS = Map.ofEntries(
+            Map.entry("{directory}", "the node's data directory"),
+            Map.entry("{file}", "a new file"),
+            Map.entry("{lost}", "the names of the lost nodes, separated by commas"),
+            Map.entry("{omitted}", "the value that 'quorate status' prints"),
+            Map.entry("{outdated}", "the HOST:PORT of a node in the outdated side's cluster"),
+            Map.entry("{place}", "a new directory or s3:// location"),
+            Map.entry("{primary}", "the HOST:PORT of a node in the primary's cluster"),
+            Map.entry("{shard}", "the name of the shard"),
+            Map.entry("{standby}", "the HOST:PORT of a node in the standby's cluster"));
 
     /**
      * One action in words.
@@ -114,20 +109,17 @@ public record Advice(List<String> servers, List<String> credentials) {
         if (command.isEmpty()) {
             return "";
         }
-        // The words after "--" are no options, so the connection goes before it.
-        int end = command.contains("--") ? command.indexOf("--") : command.size();
-        List<String> words = new ArrayList<>(command.subList(0, end));
+        List<String> words = new ArrayList<>(command);
         if (!servers.isEmpty() && !words.contains(SERVER)) {
             words.addAll(List.of(SERVER, String.join(",", servers)));
         }
         words.addAll(credentials);
-        words.addAll(command.subList(end, command.size()));
+
         return "quorate " + words.stream().map(ShellWord::of).collect(Collectors.joining(" "));
     }
 
     private static String placeholders(List<String> command) {
         String all = command.stream()
-                .takeWhile(word -> !word.equals("--"))
                 .filter(ShellWord::isPlaceholder)
                 .distinct()
                 .map(word -> word + " with " + meaningOf(word, command))

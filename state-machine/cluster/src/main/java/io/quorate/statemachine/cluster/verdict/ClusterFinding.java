@@ -12,8 +12,8 @@ import java.util.stream.Stream;
  * Something that is wrong with a cluster.
  *
  * @param node its name, or its address if nothing names it; empty if the finding is not about one node, and likewise {@code shard}
- * @param actions the next steps, to be tried in order until the finding is gone. They are the only source of advice, so the
- *     message gives none
+ * @param actions the next steps, to be tried in order until the finding is gone. People read them too, so the message needs
+ *     no advice, and must not contradict them
  * @param name that of the code, or for {@link Code#UNKNOWN} the one that the node has sent
  */
 public record ClusterFinding(

@@ -322,8 +322,7 @@ final class ClusterJudge {
                 boolean named =
                         one == other || one.peers().stream().map(Peer::id).anyMatch(other.self()::equals);
                 if (!named || !one.generation().equals(other.generation())) {
-                    return Optional.of(shard + " is served by two sides, " + describe(one) + " and " + describe(other)
-                            + "; let these nodes reach each other, or stop the outdated one");
+                    return Optional.of(shard + " is served by two sides, " + describe(one) + " and " + describe(other));
                 }
             }
         }
@@ -400,15 +399,10 @@ final class ClusterJudge {
         String stopped = shard.stoppedBy().orElse("");
         if (!stopped.isEmpty() && shard.lifecycle() == ShardRecord.State.CREATING) {
             add(Code.SHARD_CREATING, "", name, name + ": being created");
-        } else if (!stopped.isEmpty() && !stopped.equals(ShardCondition.FENCED) && isOnlyDamaged(shard)) {
-            findings.add(new ClusterFinding(
-                    Code.SHARD_DOWN, "", name, name + ": " + stopped, DefaultActions.ofDamagedShard(name)));
+        } else if (stopped.equals(ShardCondition.FENCED)) {
+            add(Code.PRIMARY_FENCED, "", name, name + ": " + stopped);
         } else if (!stopped.isEmpty()) {
-            add(
-                    stopped.equals(ShardCondition.FENCED) ? Code.PRIMARY_FENCED : Code.SHARD_DOWN,
-                    "",
-                    name,
-                    name + ": " + stopped);
+            findings.add(new ClusterFinding(Code.SHARD_DOWN, "", name, name + ": " + stopped, actionsWhileDown(shard)));
         } else if (!shard.isWhole() && shard.isAtLimit()) {
             add(Code.SHARD_AT_RISK, "", name, name + " stops if it loses another voter");
         }
@@ -426,6 +420,19 @@ final class ClusterJudge {
                         Code.REPLICA_UNOPENED, node, name, status.unopened().get(name));
             }
         });
+    }
+
+    private List<NextAction> actionsWhileDown(ShardCondition shard) {
+        if (shard.haltedAt().isPresent() && !shard.name().equals(ShardId.METADATA.value())) {
+            List<String> absent = shard.members().stream()
+                    .filter(member -> member.replica().isEmpty())
+                    .map(ShardCondition.Member::node)
+                    .toList();
+            return DefaultActions.ofHaltedShard(shard.name(), shard.haltedAt().get(), absent);
+        }
+        return isOnlyDamaged(shard)
+                ? DefaultActions.ofDamagedShard(shard.name())
+                : DefaultActions.of(Code.SHARD_DOWN, "", shard.name());
     }
 
     private void judgeMember(String shard, ShardCondition.Member member) {

@@ -9,6 +9,7 @@ import static io.quorate.statemachine.cluster.status.NextAction.start;
 
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.wal.log.Lsn;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -20,6 +21,8 @@ import java.util.stream.Stream;
 final class DefaultActions {
     private static final NextAction RECOVER = giveUp("recover", "--lost", "{lost}")
             .explained("If a majority is permanently lost, continue with the survivors.");
+    private static final NextAction WAIT_FOR_NODES =
+            WAIT.explained("Start those of its nodes that are down, and wait.");
     private static final NextAction READ_LOG = inspect("Read the node's log, and check its disk and network.");
     private static final NextAction NEW_PLACE = run("backup", "schedule", "{place}");
     private static final String ABORT = "--abort";
@@ -57,6 +60,26 @@ final class DefaultActions {
         return List.of(WAIT, run("repair"), rebuild(shard), RECOVER);
     }
 
+    /**
+     * Neither a repair nor a recovery helps a shard whose replicas halt at one entry, because each would apply it again.
+     *
+     * @param absent the members that report no replica. A skip needs their consent, unless it declares them lost
+     */
+    static List<NextAction> ofHaltedShard(String shard, Lsn entry, List<String> absent) {
+        String lsn = String.valueOf(entry.value());
+        List<NextAction> steps = new ArrayList<>(List.of(
+                inspect(
+                        "Fix the application, or the lack of memory or disk space, and restart the nodes. They try the entry again."),
+                giveUp("shards", "skip", shard, "--lsn", lsn)
+                        .explained("If no fix is possible, skip the entry. This cannot be undone.")));
+        if (!absent.isEmpty()) {
+            steps.add(0, WAIT_FOR_NODES);
+            steps.add(giveUp("shards", "skip", shard, "--lsn", lsn, "--without", String.join(",", absent))
+                    .explained("If the other members are permanently lost, skip it without them."));
+        }
+        return steps;
+    }
+
     private static NextAction rebuild(String shard) {
         return giveUp("salvage", "rebuild", shard)
                 .explained("If too few replicas are intact for a repair, combine their intact entries.");
@@ -70,8 +93,7 @@ final class DefaultActions {
                 List.of(
                         WAIT.explained("Check the addresses, start a majority of the voters of meta, and wait."),
                         RECOVER);
-            case SHARD_DOWN ->
-                List.of(WAIT.explained("Start those of its nodes that are down, and wait."), run("repair"), RECOVER);
+            case SHARD_DOWN -> List.of(WAIT_FOR_NODES, run("repair"), RECOVER);
             case PRIMARY_FENCED ->
                 List.of(
                         WAIT,
@@ -153,7 +175,8 @@ final class DefaultActions {
             case BACKUP_DAMAGED ->
                 List.of(
                         WAIT,
-                        inspect("Check the storage."),
+                        inspect(
+                                "Check the storage. From a backup that may be a last copy, save the intact shards with 'quorate backup restore --only'."),
                         giveUp("backup", "delete", "{place}", "--number", "{numbers}", "--by-cluster")
                                 .explained("Delete the damaged backups that are not a last copy."));
             case BACKUP_UNSCHEDULED ->
@@ -192,7 +215,7 @@ final class DefaultActions {
                         run("operations", "abort", "{id}").explained("If it cannot finish, abort it."));
             case SHARD_CREATING ->
                 List.of(
-                        WAIT.explained("Start those of its nodes that are down, and wait."),
+                        WAIT_FOR_NODES,
                         giveUp("shards", "remove", shard).explained("If it cannot be created, remove it."));
             case SHARD_AT_RISK -> List.of(WAIT.explained("Stop no other node until its replicas are repaired."));
             case NO_ROOM_FOR_COPY ->

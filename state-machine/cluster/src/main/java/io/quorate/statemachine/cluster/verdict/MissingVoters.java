@@ -1,12 +1,11 @@
 package io.quorate.statemachine.cluster.verdict;
 
-import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
-import static io.quorate.statemachine.cluster.status.NextAction.run;
-
 import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.topology.Peer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -36,17 +35,20 @@ final class MissingVoters {
             return Optional.empty();
         }
         String name = shard.name();
-        String shrink = shard.listed().stream()
+        List<NextAction> actions = new ArrayList<>(DefaultActions.of(ClusterFinding.Code.VOTERS_MISSING, "", name));
+        shard.listed().stream()
                 .flatMap(record -> record.declared().vacancies().stream())
                 .findFirst()
-                .map(vacancy -> " (to keep it smaller, run 'quorate peers remove " + name + " " + vacancy.left() + "')")
-                .orElse("");
+                .ifPresent(vacancy -> actions.addAll(List.of(
+                        NextAction.inspect("If there is no other node, decide whether fewer voters are enough."),
+                        NextAction.run("peers", "remove", name, vacancy.left().toString())
+                                .explained("Keep the shard smaller."))));
         return Optional.of(new ClusterFinding(
                 ClusterFinding.Code.VOTERS_MISSING,
                 "",
                 name,
                 name + " has " + (shard.declaredVoters() - missing) + " of its " + shard.declaredVoters()
-                        + " voters, because a place is still to be filled" + shrink,
-                List.of(WAIT, run("repair"), run("peers", "add", name, "{address}"))));
+                        + " voters, because a place is still to be filled",
+                actions));
     }
 }

@@ -5,6 +5,8 @@ import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.Peer;
+import io.quorate.topology.Role;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReplicaProblem;
 import java.util.Comparator;
 import java.util.List;
@@ -103,6 +105,20 @@ public record ShardCondition(
                         .anyMatch(replica -> replica.leads() && replica.fenced().orElse(false))
                 ? Optional.of(FENCED)
                 : Optional.empty();
+    }
+
+    /** Returns the entry at which replicas have halted, if that is one entry, and no replica that answers has applied it. */
+    Optional<Lsn> haltedAt() {
+        List<Lsn> entries = replicas.stream()
+                .flatMap(replica -> replica.haltedAt().stream())
+                .distinct()
+                .toList();
+        return entries.stream()
+                .findFirst()
+                .filter(entry -> entries.size() == 1
+                        && replicas.stream()
+                                .filter(replica -> !replica.role().equals(Optional.of(Role.WITNESS)))
+                                .allMatch(replica -> replica.appliedLsn() < entry.value()));
     }
 
     /** Returns how many voters it has too few. Only a leader can tell. */

@@ -3,7 +3,6 @@ package io.quorate.statemachine.cluster.verdict;
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.status.Census;
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.topology.ClusterId;
@@ -49,13 +48,8 @@ final class UnfinishedInit {
         String servers = Stream.concat(founders.stream().map(Peer::address), others)
                 .distinct()
                 .collect(Collectors.joining(","));
-        NextAction init = NextAction.run("init", "--voters", String.valueOf(founders.size()), "--server", servers);
-        return new ClusterFinding(
-                ClusterFinding.Code.INIT_UNFINISHED,
-                "",
-                "",
-                "'quorate init' has not finished; if it has ended, run 'quorate " + String.join(" ", init.command())
-                        + "'",
-                List.of(NextAction.WAIT, init));
+        return new ClusterFinding(ClusterFinding.Code.INIT_UNFINISHED, "", "", "'quorate init' has not finished")
+                .with("{voters}", String.valueOf(founders.size()))
+                .with("{nodes}", servers);
     }
 }

@@ -141,12 +141,15 @@ public final class ClaimedNode {
         return bootstrap
                 .filter(its -> node.identity().cluster().isEmpty()
                         && its.state().existing().isPresent())
-                .map(its -> new ClusterFinding(
-                        ClusterFinding.Code.NO_CLUSTER,
-                        name,
-                        "",
-                        name + ": " + its.progress(),
-                        List.of(NextAction.INSPECT)))
+                .map(
+                        its -> new ClusterFinding(
+                                ClusterFinding.Code.NO_CLUSTER,
+                                name,
+                                "",
+                                name + ": " + its.progress(),
+                                List.of(
+                                        NextAction.inspect(
+                                                "Create no cluster, because one exists. Ask one of its nodes for the status, and follow the message."))))
                 .stream()
                 .toList();
     }
@@ -160,8 +163,10 @@ public final class ClaimedNode {
                         name,
                         "",
                         "cluster " + it.cluster() + " also has a node " + name + " at " + node.address()
-                                + ", and both clusters serve; stop the outdated one, and keep its data directories",
-                        List.of(NextAction.WAIT, NextAction.INSPECT)))
+                                + ", and both clusters serve",
+                        List.of(
+                                NextAction.WAIT,
+                                NextAction.inspect("Stop the outdated cluster, and keep its data directories."))))
                 .stream()
                 .toList();
     }

@@ -1,9 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import static io.quorate.statemachine.cluster.status.NextAction.INSPECT;
-import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
-import static io.quorate.statemachine.cluster.status.NextAction.run;
-
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.host.RecentFailures;
@@ -20,36 +16,25 @@ final class FailureFindings {
         List<ClusterFinding> findings = new ArrayList<>();
         failures.checkpointProblem()
                 .ifPresent(why -> findings.add(new ClusterFinding(
-                        Code.CHECKPOINT_FAILING,
-                        node.value(),
-                        shard.value(),
-                        shard + " on " + node + ": " + why,
-                        List.of(run("snapshot", "take", shard.value()), INSPECT))));
+                        Code.CHECKPOINT_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + why)));
         failures.mergeProblem()
                 .ifPresent(why -> findings.add(new ClusterFinding(
-                        Code.MERGE_FAILING,
-                        node.value(),
-                        shard.value(),
-                        shard + " on " + node + ": " + why,
-                        List.of(INSPECT))));
+                        Code.MERGE_FAILING, node.value(), shard.value(), shard + " on " + node + ": " + why)));
         if (failures.isStalled(nowNanos)) {
             findings.add(new ClusterFinding(
                     Code.STORE_STALLED,
                     node.value(),
                     shard.value(),
-                    shard + " on " + node + ": writes wait most of the time for RocksDB's flushes and compactions;"
-                            + " raise the setting backgroundThreads if the node has idle processors,"
-                            + " and otherwise write less or use a faster disk",
-                    List.of(WAIT, INSPECT)));
+                    shard + " on " + node + ": writes wait most of the time for RocksDB's flushes and compactions"));
         }
         if (failures.rejectsKeys(nowNanos)) {
-            findings.add(new ClusterFinding(
-                    Code.IDEMPOTENCY_KEYS_FULL,
-                    "",
-                    shard.value(),
-                    shard
-                            + " has rejected writes within the last minute, because it has no room for their idempotency keys",
-                    List.of(WAIT, INSPECT)));
+            findings.add(
+                    new ClusterFinding(
+                            Code.IDEMPOTENCY_KEYS_FULL,
+                            "",
+                            shard.value(),
+                            shard
+                                    + " has rejected writes within the last minute, because it has no room for their idempotency keys"));
         }
         return findings;
     }

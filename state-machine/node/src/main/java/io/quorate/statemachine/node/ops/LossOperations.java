@@ -61,8 +61,10 @@ public final class LossOperations {
         List<NextAction> actions = new ArrayList<>();
         loss.file()
                 .filter(name -> ColdSegment.of(name).isEmpty())
-                .ifPresent(name -> actions.add(NextAction.giveUp("raid", "delete", shard, name)));
-        actions.add(NextAction.giveUp("losses", "acknowledge", loss.id()));
+                .ifPresent(name -> actions.add(NextAction.giveUp("raid", "delete", shard, name)
+                        .explained("Unless you have put the file again, delete it.")));
+        actions.add(NextAction.giveUp("losses", "acknowledge", loss.id())
+                .explained("Restore what is missing, and then accept the loss."));
         return new ClusterFinding(
                 ClusterFinding.Code.POSSIBLE_LOSS,
                 "",

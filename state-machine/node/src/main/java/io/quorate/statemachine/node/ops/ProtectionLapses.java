@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import static io.quorate.statemachine.cluster.status.NextAction.WAIT;
 import static io.quorate.statemachine.cluster.status.NextAction.giveUp;
+import static io.quorate.statemachine.cluster.status.NextAction.inspect;
 import static io.quorate.statemachine.cluster.status.NextAction.run;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
@@ -161,11 +162,18 @@ public final class ProtectionLapses {
         }
         ended.all().stream()
                 .filter(note -> !continued.contains(note.shard()))
-                .forEach(note -> found.add(new Lapse(
-                        new ShardId(note.shard()),
-                        "archive",
-                        note.describe(),
-                        List.of(NextAction.INSPECT, run("archive", "stop", note.shard())))));
+                .forEach(
+                        note -> found.add(
+                                new Lapse(
+                                        new ShardId(note.shard()),
+                                        "archive",
+                                        note.describe(),
+                                        List.of(
+                                                inspect(
+                                                        "To keep the shard archived, run 'quorate archive start' with a new place where its primary is."),
+                                                run("archive", "stop", note.shard())
+                                                        .explained(
+                                                                "If that is another cluster, or the shard needs no archive, end it here.")))));
         for (HostedShard shard : node.host().map(ShardHost::all).orElse(List.of())) {
             if (shard.ordering() == Ordering.TOTAL) {
                 List<Lapse> lapses = lapsesOf(shard);
@@ -181,11 +189,14 @@ public final class ProtectionLapses {
     /** The abort of a split can lose against its seal. It is refused then, and only a repetition helps. */
     static List<NextAction> stepsFor(HandOverPlan plan) {
         if (plan.stage() != HandOverPlan.Stage.ABORTING) {
-            return List.of(WAIT, repeat(plan));
+            return List.of(WAIT, repeat(plan).explained("Unless the command still runs, repeat it."));
         }
         String shard = plan.shard().value();
         return plan.isSplit()
-                ? List.of(WAIT, run("shards", "split", shard, "--abort"), repeat(plan))
+                ? List.of(
+                        WAIT,
+                        run("shards", "split", shard, "--abort"),
+                        repeat(plan).explained("If the abort is refused, finish the split."))
                 : List.of(WAIT, run("standby", "switchover", shard, "{address}", "--abort"));
     }
 
@@ -208,8 +219,9 @@ public final class ProtectionLapses {
                         id,
                         "slot",
                         "slot '" + slot.name() + "' is invalidated, so its reader has lost the entries after "
-                                + slot.confirmed() + " (run 'quorate slots drop')",
-                        List.of(run("slots", "drop", id.value(), slot.name())))));
+                                + slot.confirmed(),
+                        List.of(run("slots", "drop", id.value(), slot.name())
+                                .explained("Drop the slot, and then start its reader from a copy of the state.")))));
         return lapses;
     }
 
@@ -220,7 +232,10 @@ public final class ProtectionLapses {
         if (standing.fork().isPresent()) {
             if (!standing.succeeded()) {
                 lapses.add(StandbyLapses.ofFormerPrimary(
-                        id, standing.guard(), node.lineage().flatMap(lineage -> lineage.successorOf(shard))));
+                        id,
+                        shard.descriptor().groupId(),
+                        standing.guard(),
+                        node.lineage().flatMap(lineage -> lineage.successorOf(shard))));
             }
             return lapses;
         }
@@ -232,17 +247,22 @@ public final class ProtectionLapses {
                 .ifPresent(target -> lapses.add(new Lapse(
                         id,
                         "archive",
-                        "its archive at " + ArchiveTarget.parse(target).place()
-                                + " ends with its former primary (run 'quorate archive start' or 'stop' here)",
-                        List.of(run("archive", "start", id.value(), "{place}")))));
+                        "its archive at " + ArchiveTarget.parse(target).place() + " ends with its former primary",
+                        List.of(
+                                run("archive", "start", id.value(), "{place}").explained("Archive it from here."),
+                                inspect("If the shard needs no archive, run 'quorate archive stop' here.")))));
         if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
             lapses.add(new Lapse(
                     id,
                     "arbiter",
-                    "this standby has lost its arbiter (run 'quorate standby arbiter set' at its primary, or 'remove' at both)",
-                    List.of(WAIT, NextAction.INSPECT, run("standby", "arbiter", "remove", id.value()))));
+                    "this standby has lost its arbiter",
+                    List.of(
+                            WAIT,
+                            inspect("To keep automatic promotion, run 'quorate standby arbiter set' at its primary."),
+                            run("standby", "arbiter", "remove", id.value())
+                                    .explained("Otherwise remove the arbiter, here and at the primary."))));
         } else if (shard.shipping().fencing().problems() > 0) {
-            lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem (run 'quorate standby arbiter status')"));
+            lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem"));
         }
         shard.slots().stream()
                 .map(SlotStatus::slot)
@@ -265,7 +285,8 @@ public final class ProtectionLapses {
         if (standby.shipping().primary().isPresent()) {
             return ReceiverHealth.problemOfStandby(silence).map(why -> node.lineage()
                     .flatMap(lineage -> lineage.promotedNeighborOf(standby))
-                    .map(successor -> StandbyLapses.ofBypassed(id, successor))
+                    .map(successor ->
+                            StandbyLapses.ofBypassed(id, standby.descriptor().groupId(), successor))
                     .orElseGet(() -> StandbyLapses.ofSilence(id, why)));
         }
         return node.lineage()
@@ -274,7 +295,7 @@ public final class ProtectionLapses {
                         id,
                         "standby",
                         "this standby has not heard from its primary since its leader started",
-                        List.of(WAIT, NextAction.INSPECT)))
+                        List.of(WAIT, StandbyLapses.CHECK_PRIMARY)))
                 .or(() -> Optional.of(standby.shipping().standing())
                         .filter(standing ->
                                 silence.isEmpty() && LostPromotion.isPossible(standby.descriptor(), standing.history()))
@@ -288,9 +309,11 @@ public final class ProtectionLapses {
                 ? Optional.of(new Lapse(
                         id,
                         LateDemotion.LAPSE,
-                        "it was demoted and knows of no successor, as can happen after an aborted split or switchover;"
-                                + " unless its standby is to take the writes, run 'quorate standby promote'",
-                        List.of(WAIT, NextAction.INSPECT, giveUp("standby", "promote", id.value()))))
+                        "it was demoted and knows of no successor, as can happen after an aborted split or switchover",
+                        List.of(
+                                WAIT,
+                                inspect("Find out whether its standby takes the writes, or is to take them."),
+                                giveUp("standby", "promote", id.value()).explained("If not, continue here."))))
                 : Optional.empty();
     }
 
@@ -300,22 +323,23 @@ public final class ProtectionLapses {
                 id,
                 "standby",
                 "it was recovered as a standby, and hears from no primary; if it took writes before, the recovery has lost "
-                        + (whole
-                                ? "its promotion (run 'quorate standby promote')"
-                                : "its state (run 'quorate shards remove', and restore it or create it again)"),
+                        + (whole ? "its promotion" : "its state"),
                 List.of(
                         WAIT,
-                        NextAction.INSPECT,
-                        whole ? giveUp("standby", "promote", id.value()) : giveUp("shards", "remove", id.value())));
+                        inspect("Find out whether it was the primary before the recovery."),
+                        whole
+                                ? giveUp("standby", "promote", id.value()).explained("If so, promote it again.")
+                                : giveUp("shards", "remove", id.value())
+                                        .explained("If so, remove it, and then restore it or create it again.")));
     }
 
     private static Optional<String> problemOf(HostedShard shard, Slot slot) {
         Generation generation = shard.descriptor().generation();
         return switch (slot.condition()) {
-            case PAUSED -> Optional.of("its slot is paused (run 'quorate slots resume')");
+            case PAUSED -> Optional.of("its slot is paused");
             case INVALIDATED ->
                 Optional.of(
-                        "its slot is invalidated (run 'quorate slots drop', and set it up again)"
+                        "its slot is invalidated"
                                 + (generation.equals(generation.created())
                                         ? ""
                                         : "; first save what it has, which may include writes that this shard has lost in its recovery"));

@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.shard.health.DiskSpace;
@@ -55,18 +54,14 @@ public final class RoomFindings {
                         .map(why -> finding(node, largest, why)));
     }
 
-    /** A person chooses between a larger disk and a move, so the commands follow an inspection. */
     private static ClusterFinding finding(NodeId node, Replica replica, String why) {
         String shard = replica.shard().value();
         String role = replica.role().name().toLowerCase(Locale.ROOT);
         return new ClusterFinding(
-                Code.NO_ROOM_FOR_COPY,
-                node.value(),
-                shard,
-                why + ", so that replica could not catch up after a long absence",
-                List.of(
-                        NextAction.INSPECT,
-                        NextAction.run("peers", "add", shard, "{address}", "--role", role),
-                        NextAction.run("peers", "remove", shard, node.value())));
+                        Code.NO_ROOM_FOR_COPY,
+                        node.value(),
+                        shard,
+                        why + ", so that replica could not catch up after a long absence")
+                .with("{role}", role);
     }
 }

@@ -21,6 +21,7 @@ import io.quorate.statemachine.cluster.verdict.EarlierCallers;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.health.HaltedEntry;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideReplica;
 import io.quorate.statemachine.stripe.StripeKeeper;
@@ -216,7 +217,8 @@ final class StatusOperation {
                                 now.receivedBytes(),
                                 now.totalBytes(),
                                 now.retries(),
-                                now.stalled())));
+                                now.stalled())),
+                host.parkedEntry(descriptor.groupId()).map(HaltedEntry::lsn));
     }
 
     private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {

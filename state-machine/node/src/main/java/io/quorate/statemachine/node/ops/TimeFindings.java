@@ -1,6 +1,5 @@
 package io.quorate.statemachine.node.ops;
 
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.host.HostedShard;
@@ -46,8 +45,8 @@ final class TimeFindings {
             }
         });
         timeAhead(leader, shard, times)
-                .ifPresent(message -> findings.add(new ClusterFinding(
-                        Code.TIME_AHEAD, leader.value(), shard.value(), message, List.of(NextAction.INSPECT))));
+                .ifPresent(message ->
+                        findings.add(new ClusterFinding(Code.TIME_AHEAD, leader.value(), shard.value(), message)));
         return findings;
     }
 

@@ -55,9 +55,13 @@ final class UnrepairedChunks {
                 ClusterFinding.Code.STRIPES_DEGRADED,
                 node,
                 shard,
-                "shard " + shard + ": a scrub could not rewrite a damaged chunk on " + node
-                        + "; repair its disk, or run 'quorate raid rebuild " + shard + " --without " + node
-                        + "', and then 'quorate raid scrub " + shard + "'",
-                List.of(scrub, move, scrub, NextAction.run("nodes", "add", "{address}"), move, scrub));
+                "shard " + shard + ": a scrub could not rewrite a damaged chunk on " + node,
+                List.of(
+                        scrub.explained("Repair the node's disk, and scrub again."),
+                        move.explained("If you cannot, move the chunks to other nodes."),
+                        scrub,
+                        NextAction.run("nodes", "add", "{address}").explained("If there are too few nodes, add one."),
+                        move,
+                        scrub));
     }
 }

@@ -2,6 +2,7 @@ package io.quorate.statemachine.node.ops;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.rocksdb.StallClock;
@@ -67,7 +68,8 @@ class FailureFindingsTest {
         assertThat(findings(1)).isEmpty();
         assertThat(findings(Duration.ofMinutes(1).toNanos())).singleElement().satisfies(finding -> {
             assertThat(finding.code()).isEqualTo(Code.STORE_STALLED);
-            assertThat(finding.message()).contains("s on n1", "backgroundThreads");
+            assertThat(finding.message()).contains("s on n1");
+            assertThat(Advice.summary(finding)).contains("backgroundThreads");
         });
     }
 }

@@ -30,6 +30,5 @@ class HandOverAdviceTest {
                 SHARD, new UUID(1, 2), stage, List.of(), division, Optional.empty(), List.of(), Optional.empty());
 
         assertThat(ProtectionLapses.stepsFor(plan).get(1).command()).containsExactly(command.split(" "));
-        assertThat(plan.describe()).contains("'quorate " + command.replace("{address}", "ADDRESS") + "'");
     }
 }

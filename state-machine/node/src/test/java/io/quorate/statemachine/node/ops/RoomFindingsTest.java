@@ -33,6 +33,7 @@ class RoomFindingsTest {
         assertThat(finding.code().severity).isEqualTo(ClusterFinding.Severity.NOTICE);
         assertThat(finding.message()).contains("n2", "shard orders", "needs 21 MiB", "17 MiB free");
         assertThat(finding.actions())
+                .map(action -> action.explained(""))
                 .containsExactly(
                         NextAction.INSPECT,
                         NextAction.run("peers", "add", "orders", "{address}", "--role", "observer"),

@@ -101,6 +101,6 @@ public record SetAsideReplica(String id, String node, Source shard, long lastLsn
                 .findFirst()
                 .map(first -> "the replica of " + first.shard.name + " on " + first.node + " was set aside"
                         + (all.size() > 1 ? ", like " + (all.size() - 1) + " more," : "")
-                        + " and may hold writes that the cluster lacks (run 'quorate salvage list')");
+                        + " and may hold writes  that the cluster lacks");
     }
 }
