@@ -11,7 +11,6 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,16 +29,25 @@ class CommandTreeTest {
     }
 
     @Test
-    void theNextStepsOfFindingsNameCommandsThatExist() {
-        Pattern command = Pattern.compile("`(quorate( [a-z][a-z-]*)+)");
-        assertThat(ClusterFinding.Code.known().stream()
-                        .map(code -> Advice.summary(new ClusterFinding(code, "NODE", "SHARD", "")))
-                        .flatMap(summary -> command.matcher(summary).results())
-                        .map(found -> found.group(1)))
-                .isNotEmpty()
-                .isSubsetOf(everyCommand()
-                        .map(line -> line.getCommandSpec().qualifiedName())
-                        .toList());
+    void theUsualStepsOfFindingsAreValidCommandsWithTheOptionsOfAConnection() {
+        Advice advice = new Advice(List.of("a:1"), List.of("--tls-ca", "ca.pem"));
+        List<String> lines = ClusterFinding.Code.known().stream()
+                .flatMap(code -> advice.steps(new ClusterFinding(code, "n1", "orders", "")).stream())
+                .map(Advice.Step::commandLine)
+                .filter(line -> !line.isEmpty())
+                .toList();
+
+        assertThat(lines).isNotEmpty().allSatisfy(line -> {
+            String[] words = line.replaceAll("\\{(address|primary|standby)}|(?<=--server )\\{\\w+}", "b:1")
+                    .replaceAll("\\{(numbers?|voters|lsn)}", "3")
+                    .replace("{role}", "voter")
+                    .replace("{place}", "/backups")
+                    .replace("{id}", "a-0000000a")
+                    .replaceAll("[{}]", "")
+                    .substring("quorate ".length())
+                    .split(" ");
+            assertThat(Main.commandLineFor(words).parseArgs(words).errors()).isEmpty();
+        });
     }
 
     private static Stream<CommandLine> everyCommandBelow(CommandLine line) {

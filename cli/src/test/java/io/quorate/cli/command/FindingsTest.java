@@ -21,6 +21,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -76,14 +77,24 @@ class FindingsTest {
             JsonNode findings = JSON.readTree(status.out()).get("findings");
             assertThat(findings.findValuesAsText("code")).as("%s", findings).containsExactly(codes);
             assertThat(status.status()).isEqualTo(exit);
-            assertThat(JSON.readTree(get("/api/v1/replication/health")).get("findings"))
-                    .isEqualTo(findings);
+            assertThat(withoutServers(
+                            JSON.readTree(get("/api/v1/replication/health")).get("findings")))
+                    .isEqualTo(withoutServers(findings));
             assertThat(COUNTED.matcher(get("/metrics")).results().map(match -> match.group(1)))
                     .containsExactly(codes);
             String text = CommandRun.of("status", "--server", nodes.address(1)).out();
-            findings.forEach(
-                    finding -> finding.forEach(field -> assertThat(text).contains(field.asText())));
+            for (String field : List.of("code", "severity", "message", "text", "commandLine", "placeholders")) {
+                findings.findValuesAsText(field)
+                        .forEach(value -> assertThat(text).contains(value));
+            }
+            assertThat(findings.findValuesAsText("commandLine"))
+                    .allMatch(line -> line.endsWith(" --server " + nodes.address(1)));
         });
+    }
+
+    /** The commands of the HTTP API ask the nodes that answer, and those of the status ask the nodes that it was given. */
+    private static String withoutServers(JsonNode findings) {
+        return findings.toString().replaceAll(" --server [0-9.:,]+", " --server");
     }
 
     private String get(String path) throws IOException, InterruptedException {

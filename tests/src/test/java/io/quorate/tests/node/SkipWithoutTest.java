@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.verdict.Advice;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.tests.cluster.Ledger;
 import io.quorate.tests.cluster.SuiteEngine;
@@ -58,6 +62,12 @@ class SkipWithoutTest extends PoisonedShard {
             List.of("n1", "n2", "n3").forEach(node -> awaitParkedAt(node, poison));
             nodes.stop("n3");
             assertRefused(admin, SHARD, poison, Set.of(), "n3.", "does not answer", "'--without n3'");
+            ClusterFinding down = ClusterStatus.of(NodeModules.calls(admin).everybody())
+                    .findings()
+                    .get(0);
+            assertThat(Advice.summary(down))
+                    .endsWith("`quorate shards skip " + SHARD + " --lsn " + poison
+                            + " --without n3` (may give up data).");
 
             admin.skipEntry(SHARD, poison, Set.of(THIRD));
             admin.skipEntry(SHARD, poison);

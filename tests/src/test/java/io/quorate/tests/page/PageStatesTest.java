@@ -62,7 +62,12 @@ class PageStatesTest {
                 .put("severity", severity)
                 .put("shard", shard)
                 .put("message", shard + " has a problem")
-                .put("nextStep", "Repair it.");
+                .put("nextStep", "Repair it.")
+                .putArray("steps")
+                .addObject()
+                .put("text", "Repair it.")
+                .put("commandLine", "quorate salvage rebuild " + shard)
+                .put("givesUpData", true);
     }
 
     private void open(String headline) {
@@ -82,7 +87,10 @@ class PageStatesTest {
         }
         open("1 shard is down");
         assertThat(browser.texts("#problems button")).containsExactly("Shard s900", "100 shards");
-        browser.awaitText("#problems", "s900 has a problem", "shard_down", "Repair it.", "and 99 more");
+        browser.awaitText(
+                "#problems", "s900 has a problem", "shard_down", "May give up data. Repair it.", "and 99 more");
+        assertThat(browser.texts("#problems .steps code"))
+                .containsExactly("quorate salvage rebuild s900", "quorate salvage rebuild s500");
         assertThat(browser.texts(NAMES)).hasSize(25).startsWith("s900", "s500", "s501");
         browser.click("#shards nav button:last-child");
         assertThat(browser.texts(NAMES)).hasSize(25).endsWith("s999");

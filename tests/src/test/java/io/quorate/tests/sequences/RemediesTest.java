@@ -7,10 +7,10 @@ import static io.quorate.statemachine.cluster.status.NextAction.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.cli.command.Main;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.FindingsText;
 import io.quorate.statemachine.node.ops.RoomFindings;
 import io.quorate.statemachine.shard.health.DiskSpace;
 import io.quorate.topology.NodeId;
@@ -21,10 +21,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine.ParseResult;
 
 class RemediesTest {
@@ -51,6 +52,32 @@ class RemediesTest {
             nowNanos += Duration.ofSeconds(1).toNanos();
         }
         return taken;
+    }
+
+    private static List<StatusFinding> printed(List<ClusterFinding> findings) {
+        Advice advice = new Advice(List.of("a:1"), List.of());
+        String text = String.join("\n", FindingsText.lines(findings, advice));
+        return StatusFinding.read(
+                SITE,
+                "a:1",
+                findings.stream().map(finding -> finding.toJson(advice)).toList(),
+                text);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3, 5})
+    void theTextOfEveryCodeReadsBackAsItsActions(int shards) {
+        List<ClusterFinding> findings = ClusterFinding.Code.known().stream()
+                .flatMap(code -> IntStream.range(0, shards)
+                        .mapToObj(i -> new ClusterFinding(code, "n" + i, "s" + i, "about s" + i)))
+                .toList();
+
+        assertThat(printed(findings).stream().map(finding -> finding.subject().actions()))
+                .containsExactlyElementsOf(findings.stream()
+                        .map(finding -> finding.actions().stream()
+                                .map(action -> action.explained(""))
+                                .toList())
+                        .toList());
     }
 
     @Test
@@ -95,11 +122,7 @@ class RemediesTest {
         RoomFindings.Replica replica = new RoomFindings.Replica(new ShardId("orders"), role, 3, 20 << 20);
         ClusterFinding notice = RoomFindings.of(new NodeId("n2"), new DiskSpace(17 << 20, 1 << 20), List.of(replica))
                 .orElseThrow();
-        Reply status = new Reply(
-                0,
-                AdminJson.write(Map.of("findings", List.of(notice.toJson(Advice.UNADDRESSED))))
-                        .toString());
-        StatusFinding finding = StatusFinding.Status.of(SITE, status).findings().get(0);
+        StatusFinding finding = printed(List.of(notice)).get(0);
         assertThat(finding.needsOperator()).isTrue();
 
         List<String> parsed = new ArrayList<>();

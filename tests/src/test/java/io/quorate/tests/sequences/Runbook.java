@@ -5,7 +5,7 @@ import io.quorate.tests.simulation.RuleViolation;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Acts as an operator who starts every machine, and then follows the actions of the findings until all sites are healthy. */
+/** Acts as an operator who starts every machine, and then takes the steps that the status prints until all sites are healthy. */
 final class Runbook {
     private final World world;
     private final Remedies remedies = new Remedies(System::nanoTime);

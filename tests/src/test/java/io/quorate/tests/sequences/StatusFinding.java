@@ -1,51 +1,51 @@
 package io.quorate.tests.sequences;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.Main;
+import io.quorate.cli.command.cluster.StatusCommand;
+import io.quorate.cli.command.support.CommandFailure;
+import io.quorate.cli.text.TerminalText;
 import io.quorate.statemachine.cluster.status.NextAction;
-import java.util.ArrayList;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.util.List;
-import java.util.Locale;
+import picocli.CommandLine;
 
-/** A finding of {@code status --json}. Its message is only for the report of a failure. */
+/** A finding of {@code status}. Its message is only for the report of a failure. */
 record StatusFinding(Subject subject, boolean isNotice, String message) {
     /** What stays the same while a finding lasts. */
     record Subject(Site site, String code, String node, String shard, List<NextAction> actions) {}
 
     /** A site's answer to {@code status}. */
     record Status(boolean healthy, List<StatusFinding> findings) {
-        static Status of(Site site, Reply reply) {
-            List<StatusFinding> findings = new ArrayList<>();
-            reply.json().path("findings").forEach(json -> findings.add(StatusFinding.of(site, json)));
-            if (!reply.ok() && findings.isEmpty()) {
-                Subject failure = new Subject(site, "exit " + reply.code(), "", "", List.of(NextAction.WAIT));
-                findings.add(new StatusFinding(failure, false, reply.text()));
+        static Status ask(Site site) {
+            String seeds = site.seeds();
+            String[] words = {"status", "--timeout", "5s", "--server", seeds};
+            StatusCommand.Report report;
+            try {
+                CommandLine line = Main.commandLineFor(words).setErr(new PrintWriter(Writer.nullWriter()));
+                report = ((StatusCommand)
+                                line.parseArgs(words).subcommand().commandSpec().userObject())
+                        .report();
+            } catch (CommandFailure | CommandLine.ParameterException e) {
+                Subject failure = new Subject(site, "no status", "", "", List.of(NextAction.WAIT));
+                return new Status(false, List.of(new StatusFinding(failure, false, e.getMessage())));
             }
-            return new Status(reply.ok(), findings);
+            List<ClusterFinding.Json> findings = ((List<?>) report.json().get("findings"))
+                    .stream().map(ClusterFinding.Json.class::cast).toList();
+            return new Status(report.exitCode() == 0, read(site, seeds, findings, TerminalText.lines(report.text())));
         }
     }
 
-    private static StatusFinding of(Site site, JsonNode json) {
-        List<NextAction> actions = new ArrayList<>();
-        json.path("actions").forEach(action -> actions.add(actionOf(action)));
-        return new StatusFinding(
-                new Subject(
-                        site,
-                        json.path("code").asText(),
-                        json.path("node").asText(),
-                        json.path("shard").asText(),
-                        actions),
-                json.path("severity").asText().equals("notice"),
-                json.path("message").asText());
-    }
-
-    private static NextAction actionOf(JsonNode json) {
-        List<String> command = new ArrayList<>();
-        json.path("command").forEach(word -> command.add(word.asText()));
-        return new NextAction(
-                NextAction.Kind.valueOf(json.path("kind").asText().toUpperCase(Locale.ROOT)),
-                json.path("node").asText(),
-                command,
-                json.path("givesUpData").asBoolean());
+    /** Takes each finding's subject and the kinds of its steps from the JSON, and its commands and warnings from the text. */
+    static List<StatusFinding> read(Site site, String seeds, List<ClusterFinding.Json> findings, String text) {
+        PrintedSteps printed = new PrintedSteps(text, seeds, findings);
+        return findings.stream()
+                .map(json -> new StatusFinding(
+                        new Subject(site, json.code(), json.node(), json.shard(), printed.actionsOf(json)),
+                        json.severity().equals("notice"),
+                        json.message()))
+                .toList();
     }
 
     /** A notice needs no operator, unless it names a command. A detached standby is not lost, so the operator does not give it up. */

@@ -136,9 +136,8 @@ final class World implements AutoCloseable {
     }
 
     StatusFinding.Status status(Site site) {
-        Reply reply = Reply.of("status --json --timeout 5s --server " + site.seeds());
-        StatusFinding.Status status = StatusFinding.Status.of(site, reply);
-        trace("  " + site + "$ status => " + reply.code()
+        StatusFinding.Status status = StatusFinding.Status.ask(site);
+        trace("  " + site + "$ status => " + (status.healthy() ? "healthy" : "not healthy")
                 + status.findings().stream().map(finding -> "\n" + finding).collect(Collectors.joining()));
         return status;
     }

@@ -57,8 +57,18 @@ public final class StatusCommand implements Callable<Integer> {
     @Mixin
     private Output output;
 
+    /** The two forms of one answer. */
+    public record Report(int exitCode, Map<String, Object> json, String text) {}
+
     @Override
     public Integer call() {
+        Report report = report();
+        output.print(report.json(), report.text());
+        return report.exitCode();
+    }
+
+    /** Asks the cluster, and returns what the command prints. */
+    public Report report() {
         Census census = cluster.admin(
                 output::progress, admin -> NodeModules.calls(admin).everybody());
         ClusterStatus status = ClusterStatus.of(census);
@@ -94,8 +104,8 @@ public final class StatusCommand implements Callable<Integer> {
         status.metadataLeader()
                 .map(leader -> leader.peers().stream().map(Peer::role).toList())
                 .ifPresent(roles -> MetadataVoters.warn(Collections.frequency(roles, Role.VOTER), output));
-        output.print(json(summary, advice, nodes), String.join(System.lineSeparator(), lines));
-        return summary.exitCode().status();
+        return new Report(
+                summary.exitCode().status(), json(summary, advice, nodes), String.join(System.lineSeparator(), lines));
     }
 
     private static Map<String, Object> json(StatusSummary summary, Advice advice, List<ObjectNode> nodes) {

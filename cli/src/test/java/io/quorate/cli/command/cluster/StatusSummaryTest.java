@@ -12,7 +12,6 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
-import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
@@ -44,7 +43,7 @@ class StatusSummaryTest {
         return "127.0.0.1:700" + node;
     }
 
-    private static ObjectNode up(int node, ObjectNode... replicas) {
+    static ObjectNode up(int node, ObjectNode... replicas) {
         ObjectNode status = object().put("node", "n" + node)
                 .put("peer", "n" + node + LIFE)
                 .put("address", address(node))
@@ -68,7 +67,7 @@ class StatusSummaryTest {
     }
 
     /** Of a shard on nodes 1 to 3. */
-    private static ObjectNode replica(String shard, int node, int leader) {
+    static ObjectNode replica(String shard, int node, int leader) {
         ObjectNode replica = object().put("shard", shard)
                 .put("generation", 2)
                 .put("self", "n" + node + LIFE)
@@ -80,7 +79,7 @@ class StatusSummaryTest {
         return replica;
     }
 
-    private static Optional<JsonNode> registered(int... nodes) {
+    static Optional<JsonNode> registered(int... nodes) {
         List<ObjectNode> list = new ArrayList<>();
         for (int node : nodes) {
             list.add(object().put("peer", "n" + node + LIFE).put("address", address(node)));
@@ -88,7 +87,7 @@ class StatusSummaryTest {
         return Optional.of(JsonNodeFactory.instance.arrayNode().addAll(list));
     }
 
-    private static ObjectNode record(String shard, String state, int... nodes) {
+    static ObjectNode record(String shard, String state, int... nodes) {
         ObjectNode record = object().put("state", state);
         record.putObject("descriptor")
                 .put("cluster", ID)
@@ -99,11 +98,11 @@ class StatusSummaryTest {
         return record;
     }
 
-    private static Optional<JsonNode> shards(ObjectNode... records) {
+    static Optional<JsonNode> shards(ObjectNode... records) {
         return Optional.of(JsonNodeFactory.instance.arrayNode().addAll(List.of(records)));
     }
 
-    private static StatusSummary of(Optional<JsonNode> registered, Optional<JsonNode> shards, ObjectNode... nodes) {
+    static StatusSummary of(Optional<JsonNode> registered, Optional<JsonNode> shards, ObjectNode... nodes) {
         Map<String, NodeStatus> answers = new HashMap<>();
         List<Census.Silent> silent = new ArrayList<>();
         for (ObjectNode node : nodes) {
@@ -376,7 +375,7 @@ class StatusSummaryTest {
     }
 
     /** Judges a healthy cluster after a change to the status of n3, which leads. */
-    private static StatusSummary with(String pointer, String fields) throws IOException {
+    static StatusSummary with(String pointer, String fields) throws IOException {
         ObjectNode third = up(3, replica("orders", 3, 3));
         third.withObject(pointer)
                 .setAll((ObjectNode) new ObjectMapper().readTree(("{" + fields + "}").replace('`', '"')));
@@ -421,36 +420,6 @@ class StatusSummaryTest {
         assertThat(summary.status().findings()).extracting(ClusterFinding::name).containsExactly(codes.split(" "));
         assertThat(summary.exitCode().status()).isEqualTo(exit);
         assertThat(summary.text()).contains(summary.status().findings().get(0).message());
-    }
-
-    @Test
-    void aShardThatIsDownWithDamageIsRebuiltBeforeNodesAreDeclaredLost() throws IOException {
-        ClusterFinding down = with("", "`shards`:[],`damaged`:{`orders`:`x`}")
-                .status()
-                .findings()
-                .get(0);
-
-        assertThat(down.code()).isEqualTo(ClusterFinding.Code.SHARD_DOWN);
-        assertThat(down.actions())
-                .extracting(action -> String.join(" ", action.command()))
-                .containsSubsequence("repair", "salvage rebuild orders", "recover --lost {lost}");
-    }
-
-    @Test
-    void aNodesActionsReachTheJsonAndAnUnknownKindNeedsAPerson() throws IOException {
-        String actions = "[{`kind`:`command`,`command`:[`repair`]},{`kind`:`of_a_later_release`,`givesUpData`:true}]";
-        ClusterFinding finding = with("", "`findings`:[{`code`:`two_sides`,`message`:`x`,`actions`:" + actions + "}]")
-                .status()
-                .findings()
-                .get(0);
-
-        assertThat(new ObjectMapper()
-                        .valueToTree(finding.toJson(Advice.UNADDRESSED))
-                        .get("actions")
-                        .toString()
-                        .replace('"', '`'))
-                .isEqualTo("[{`kind`:`command`,`command`:[`repair`],`givesUpData`:false},"
-                        + "{`kind`:`inspect`,`givesUpData`:true}]");
     }
 
     @Test

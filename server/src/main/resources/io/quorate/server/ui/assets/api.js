@@ -25,7 +25,8 @@
  * @typedef {{id: string, kind: string, subject: string, state: string, started: string, progress: string[],
  *   caller?: string, problem?: {message: string}, result?: {message: string}}} Operation
  * @typedef {{name: string, role: string, mayOperate: boolean, reason?: string}} Caller
- * @typedef {{code: string, severity: string, node?: string, shard?: string, message: string, nextStep: string}} Finding
+ * @typedef {{text?: string, commandLine?: string, placeholders?: string, givesUpData: boolean}} Step
+ * @typedef {{code: string, severity: string, node?: string, shard?: string, message: string, steps: Step[]}} Finding
  * @typedef {{state: State, findings: Finding[]}} ClusterHealth
  * @typedef {{cluster: string, answeredBy: string, metadataLeader?: string, health: ClusterHealth, nodes: Node[],
  *   shards: Shard[], standbys: Standby[], rebuilds: Rebuild[], planner?: Planner, history: Decision[],

@@ -1,5 +1,5 @@
 // The top of the page: one sentence on the cluster, and the findings that the node reports.
-/** @import {Finding, Topology} from "./api.js" */
+/** @import {Finding, Step, Topology} from "./api.js" */
 /** @import {Tone} from "./widgets.js" */
 import { h } from "./dom.js";
 import { count, duration, number, time } from "./format.js";
@@ -34,9 +34,10 @@ export function headline() {
       text: `${down > 1 ? "They take" : "It takes"} no writes, as far as ${topology.answeredBy} can see. ${nodes}${lists}`,
     };
   }
+  const calm = topology.health.findings.length > 0 ? "There are notices below." : "No shard has a problem.";
   return topology.health.state === "degraded"
     ? { tone: "warn", title: "The cluster is degraded", text: `${nodes} No shard is down.` }
-    : { tone: "ok", title: "The cluster is healthy", text: "Every node answers, and no shard has a problem." };
+    : { tone: "ok", title: "The cluster is healthy", text: `${nodes} ${calm}` };
 }
 
 /** @returns {Verdict} */
@@ -107,11 +108,24 @@ export function problemsSection({ health: { findings } }) {
         "div",
         {},
         h("p", {}, more > 0 ? `${finding.message}, and ${number(more)} more` : finding.message),
-        h("p.muted", {}, h("code", {}, finding.code), ` ${finding.nextStep}`),
+        h("p.muted", {}, h("code", {}, finding.code), more > 0 && " These steps are for the first of them."),
+        h("ol.steps", {}, ...finding.steps.map(stepView)),
       ),
     ),
   );
   return rows.length > 0 && section("problems", "Problems", [], list);
+}
+
+/** @param {Step} step */
+function stepView({ text, commandLine, placeholders, givesUpData }) {
+  return h(
+    "li",
+    {},
+    givesUpData && h("strong", {}, "May give up data. "),
+    text && `${text} `,
+    commandLine && h("code", {}, commandLine),
+    placeholders && h("span.muted", {}, ` ${placeholders}`),
+  );
 }
 
 /**
