@@ -1,7 +1,6 @@
 package io.quorate.statemachine.metrics;
 
 import io.quorate.statemachine.raft.compat.RatisMetricTexts;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.metrics.MetricRegistryInfo;
@@ -16,8 +15,6 @@ final class RatisMetricNames {
     static final String PEER = "peer";
     static final String GROUP = "group";
     static final String FOLLOWER = "follower";
-
-    private static final Pattern CAMEL = Pattern.compile("(?<=[a-z0-9])(?=[A-Z])");
 
     private RatisMetricNames() {}
 
@@ -59,9 +56,20 @@ final class RatisMetricNames {
                 : RatisMetricTexts.SERVER_FOLLOWER;
     }
 
+    /** Each replica registers dozens of metrics when it opens, so this avoids regular expressions. */
     private static MetricName rename(MetricName labels, String name) {
-        String snake = CAMEL.matcher(name).replaceAll("_").toLowerCase(Locale.ROOT);
-        return new MetricName(snake.replaceAll("[^a-z0-9_]", "_"), labels.labels());
+        StringBuilder snake = new StringBuilder();
+        boolean inWord = false;
+        for (char c : name.toCharArray()) {
+            boolean plain = c >= 'a' && c <= 'z' || c >= '0' && c <= '9';
+            if (c >= 'A' && c <= 'Z') {
+                snake.append(inWord ? "_" : "").append(Character.toLowerCase(c));
+            } else {
+                snake.append(plain ? c : '_');
+            }
+            inWord = plain;
+        }
+        return new MetricName(snake.toString(), labels.labels());
     }
 
     private static String value(String id) {

@@ -4,10 +4,8 @@ import io.quorate.statemachine.raft.compat.LazyWriteBuffers;
 import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import io.quorate.statemachine.raft.compat.SharedServerPool;
 import io.quorate.statemachine.raft.election.ElectionCrowd;
-import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.wal.engine.Ticker;
 import java.util.concurrent.Executor;
-import java.util.function.BooleanSupplier;
 import org.apache.ratis.server.RaftServer;
 
 /**
@@ -24,12 +22,13 @@ record GroupResources(
     }
 
     /** Must be called after the group's log is opened, and before the group starts. */
-    void install(RaftServer.Division division, ElectionTimes times, BooleanSupplier wanted, EarlyPurge purge) {
+    void install(RaftServer.Division division, PauseAwareTimeouts.Group timeouts, EarlyPurge purge) {
         SharedServerPool.install(division, serverPool);
         caches.admit(division, purge);
-        PauseAwareTimeouts.install(division, times::trustMillis, times::longestMillis, crowd, wanted);
-        if (crowd.isCrowded()) { // A few write buffers are not worth a mapping.
-            buffers.install(division);
+        PauseAwareTimeouts.install(division, timeouts, crowd);
+        if (crowd.isCrowded()) {
+            PauseAwareTimeouts.endFirstElection(division);
+            buffers.install(division); // A few write buffers are not worth a mapping.
         }
     }
 }

@@ -67,7 +67,11 @@ final class OtherNodes implements NodeWatch {
         this.shards = shards;
         this.executors = executors;
         this.heartbeats = new SharedHeartbeats(
-                config.cluster(), config.raft().pace(), config.raft().hasDefaultTimeouts(), calls::heartbeat);
+                config.cluster(),
+                config.raft().pace(),
+                config.raft().hasDefaultTimeouts(),
+                calls::heartbeat,
+                executors.threads().cpu());
         this.links = new PeerLinks(this::addresses, calls::stays, calls::renew, this::lost, address -> executors
                 .scheduler()
                 .execute(() -> safely(() -> reachedAgain(address))));
@@ -76,6 +80,11 @@ final class OtherNodes implements NodeWatch {
     /** As {@link PromptAppenders#share}. */
     void share(Parameters parameters) {
         PromptAppenders.share(parameters, heartbeats);
+    }
+
+    /** As {@link SharedHeartbeats#slowdown}. */
+    int slowdown() {
+        return heartbeats.slowdown();
     }
 
     void start() {

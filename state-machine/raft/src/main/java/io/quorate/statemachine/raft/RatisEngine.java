@@ -8,6 +8,7 @@ import io.quorate.statemachine.raft.compat.LazyWriteBuffers;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.raft.compat.RatisGlobals;
 import io.quorate.statemachine.raft.compat.RatisRoles;
+import io.quorate.statemachine.raft.compat.VoteRequests;
 import io.quorate.statemachine.raft.election.ElectionCrowd;
 import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.statemachine.raft.group.LocalCalls;
@@ -36,6 +37,7 @@ import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ClosedGroup;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.RunningClock;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.Ticker;
@@ -89,7 +91,8 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final RatisNode node;
     private final RatisDialer dialer;
     private final RunningClock clock;
-    private final ElectionCrowd crowd = new ElectionCrowd();
+    private final ElectionCrowd crowd;
+    private final CpuShortage cpu;
     private final Ticker ticker;
     private final GroupResources resources;
     private final CheckpointService checkpoints;
@@ -110,8 +113,13 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.divisionThreads = new DivisionThreads(
                 config.self().toString(), threads -> all().anyMatch(group -> group.runsIn(threads)));
         sync.limitSnapshots(host.room());
+        this.cpu = host.threads().cpu();
+        this.crowd = new ElectionCrowd(cpu::slowdown);
         this.groups = new RatisGroups(this::server, calls, host.threads(), absent);
-        this.dialer = new RatisDialer(host.addresses(), address -> GrpcWiring.connectForRatis(address, config.tls()));
+        this.dialer = new RatisDialer(
+                host.addresses(),
+                address -> GrpcWiring.connectForRatis(address, config.tls()),
+                new VoteRequests(cpu::stretch, sync::mayLead));
         RatisSettings settings = config.raft();
         this.ticker = new Ticker(
                 host.executors().scheduler(),
@@ -141,7 +149,13 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 nodes,
                 settings.sendDelay(),
                 new ElectionTimes(
-                        settings.late(), settings.overdue(), settings.trust(), settings.electionTimeoutMax(), clock),
+                        settings.late(),
+                        settings.overdue(),
+                        settings.trust(),
+                        settings.electionTimeoutMax(),
+                        clock,
+                        cpu::slowdown),
+                nodes::slowdown,
                 settings.startPatience(),
                 frames.dialer(Delivery.OWN_THREAD));
     }
@@ -214,6 +228,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     }
 
     private void eachSecond() {
+        log.debug("[{}] threads wait {} ms for a processor", config.self(), cpu.delayMillis());
         all().forEach(RatisGroup::adaptDivision);
         if (server.getLifeCycleState() == LifeCycle.State.RUNNING) {
             crowd.setGroups(all().count());
@@ -396,9 +411,14 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                         config.cluster(),
                         this::server,
                         group -> find(group).filter(RatisGroup::isStarted).isPresent(),
-                        sync::leaderHeard,
+                        this::leaderHeard,
                         config.raft().hasDefaultTimeouts())
-                .take(message);
+                .take(message, cpu.slowdown());
+    }
+
+    private void leaderHeard(RaftGroupId group, long slowdown) {
+        sync.leaderHeard(group);
+        find(group.getUuid()).ifPresent(open -> open.elections().leaderReported(slowdown));
     }
 
     @Override
@@ -409,7 +429,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     /** Groups that the node led need not wait until they miss its heartbeats. */
     @Override
     public void nodeGone(String address) {
-        all().forEach(group -> group.nodeGone(address));
+        all().forEach(group -> group.elections().nodeGone(address));
     }
 
     private void syncFailed(RaftGroupId group, SyncFailedException failure) {

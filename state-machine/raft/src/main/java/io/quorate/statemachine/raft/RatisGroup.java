@@ -1,13 +1,11 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.AbsentReplicas;
+import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import io.quorate.statemachine.raft.compat.RatisThreads;
 import io.quorate.statemachine.raft.compat.UpdaterSignal;
 import io.quorate.statemachine.raft.election.Campaign;
 import io.quorate.statemachine.raft.election.Candidacy;
-import io.quorate.statemachine.raft.election.LeaderSilence;
-import io.quorate.statemachine.raft.election.Resignation;
-import io.quorate.statemachine.raft.election.Succession;
 import io.quorate.statemachine.raft.election.WitnessLeader;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.RatisNode;
@@ -31,7 +29,6 @@ import io.quorate.statemachine.shard.lifecycle.HostContext;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.statemachine.shard.peer.PeerMessage;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ChosenEntry;
@@ -77,18 +74,13 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
     private final RatisProposals proposals;
     private final Candidacy candidacy;
     private final Campaign campaign;
-    private final LeaderSilence silence;
-    private final Resignation resignation;
-    private final Succession succession;
+    private final GroupElections elections;
     private final WitnessLeader witness;
     private final GroupResources resources;
     private final EarlyPurge purge;
     private final InvitedFetch invited;
     private final LogRoom logRoom;
     private CompletableFuture<Void> discarding = CompletableFuture.completedFuture(null);
-
-    /** Whether a client has asked for this group since it last learned of a leader. */
-    private volatile boolean wanted;
 
     /** The state machine of a hosted shard. */
     private final class Machine extends RatisStateMachineAdapter implements RaftContext.Source {
@@ -109,7 +101,7 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
                     && !context.state().isWitness()) {
                 durability().orElseThrow().group().limitLog(logRoom);
             }
-            resources.install(server.getDivision(groupId), node.times(), () -> wanted, purge);
+            resources.install(server.getDivision(groupId), elections.timeouts(), purge);
         }
 
         /**
@@ -160,7 +152,7 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         @Override
         public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
             super.notifyLeaderChanged(member, newLeader);
-            wanted = false;
+            elections.leaderChanged();
             if (!member.getPeerId().equals(newLeader)) {
                 view.leader().map(Peer::address).ifPresent(node.nodes()::watch);
             }
@@ -190,9 +182,7 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         this.probe = new ReadProbe(view, group, node.peers(), senders);
         senders.reportTo(probe);
         this.campaign = new Campaign(context);
-        this.silence = new LeaderSilence(node.times(), view::leaderSilenceMillis, System.nanoTime());
-        this.resignation = new Resignation(view, group, node.peers());
-        this.succession = new Succession(view, group, node.peers(), node.executors(), this::hasLost, this::succeed);
+        this.elections = new GroupElections(view, group, node, campaign, this.resources.crowd());
         Executor workers = node.executors().workers();
         Duration election = node.times().longest();
         this.membership = new RatisMembership(context, driver, workers);
@@ -213,15 +203,8 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         return Math.max(progress().logged(), state().appliedIndex().value());
     }
 
-    private boolean hasLost(String leader) {
-        return node.nodes().isGone(leader) || silence.isDistrusted() || resignation.isKnown();
-    }
-
-    /** The leader may have been heard again while the other voters were asked. */
-    private void succeed(PeerId leader) {
-        if (view.leader().map(Peer::address).filter(this::hasLost).isPresent()) {
-            campaign.against(leader);
-        }
+    GroupElections elections() {
+        return elections;
     }
 
     StateMachine machine() {
@@ -399,15 +382,13 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
     @Override
     public void hurry() {
         context.senders().hurry();
-        if (!wanted && resources.crowd().isCrowded() && view.leader().isEmpty()) {
-            wanted = true;
-        }
+        elections.want();
     }
 
     /** Answers another member's question about this replica's elections or log. */
     long[] answer(PeerMessage.Call call) {
         if (call.operation() == PeerMessage.Operation.LEADER_GONE) {
-            return new long[] {succession.agrees(call.index()) ? 1 : 0, 0, 0};
+            return new long[] {elections.agrees(call.index()) ? 1 : 0, 0, 0};
         }
         if (call.operation() == PeerMessage.Operation.RUNS) {
             PeerCalls.Running running =
@@ -424,13 +405,8 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         if (context.state().isWitness()) {
             witness.look(nowNanos);
         }
-        LeaderSilence.Verdict verdict = silence.check(nowNanos);
-        if (verdict == LeaderSilence.Verdict.TIMED_OUT) {
-            view.leader().map(Peer::address).ifPresent(this::nodeGone);
-        } else if (verdict == LeaderSilence.Verdict.LATE) {
-            resignation.ask(this::nodeGone);
-        }
-        return probe.hasOpenRounds() || silence.isLate() || context.state().isWitness() && view.leads();
+        boolean late = elections.tick(nowNanos);
+        return probe.hasOpenRounds() || late || context.state().isWitness() && view.leads();
     }
 
     boolean runsIn(ThreadGroup threads) {
@@ -475,15 +451,12 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         view.open().ifPresent(division -> {
             UpdaterSignal.replace(division);
             RetryCaches.empty(division);
-            candidacy.check(() -> RatisThreads.isElecting(division.getThreadGroup()));
+            int slowdown = node.times().slowdown().getAsInt();
+            if (slowdown > 1) {
+                PauseAwareTimeouts.endFirstElection(division);
+            }
+            candidacy.check(() -> RatisThreads.isElecting(division.getThreadGroup()), slowdown);
         });
-    }
-
-    /** The node at an address has ended, resigned or fallen silent. */
-    void nodeGone(String address) {
-        if (view.leader().filter(leader -> leader.address().equals(address)).isPresent()) {
-            resources.crowd().succeed(succession.attemptAgainst(address));
-        }
     }
 
     /** A vote, a term or a snapshot could not be made durable, or this replica must not lead: it must not continue. */

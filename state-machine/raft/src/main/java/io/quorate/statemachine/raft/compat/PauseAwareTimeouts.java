@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
@@ -13,7 +14,7 @@ import org.apache.ratis.util.TimeDuration;
  * Keeps Ratis from taking this node's own pause for the silence of others. After a pause, its leader would step down for lack of answers
  * ({@code LeaderStateImpl.checkLeadership}, 3.3.0), and its follower would grant a pre-vote ({@code FollowerState.isCurrentLeaderValid}).
  * Both judge while they hold the division's lock, and get the extended timeouts. Ratis reads the length of its sleeps without that lock,
- * and gets the configured ones. On a node with many groups, it first waits here for its turn, or gets longer ones.
+ * and gets a {@link TimeoutRange} for its role. On a node with many groups, a follower first waits here for its turn.
  */
 public final class PauseAwareTimeouts implements DivisionProperties {
     private static final PrivateMember PROPERTIES =
@@ -34,8 +35,6 @@ public final class PauseAwareTimeouts implements DivisionProperties {
 
     /** What a node with many groups does to their elections. */
     public interface Crowd {
-        boolean isCrowded();
-
         /** Returns what is added to the timeouts whose expiry takes no turn. */
         long spreadMillis();
 
@@ -44,47 +43,53 @@ public final class PauseAwareTimeouts implements DivisionProperties {
          *
          * @param electing the turn lasts while this is true
          * @param wanted whether a client waits for the group
+         * @param firstCandidate whether the other voters leave the group's election to this one
          */
-        void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted);
+        void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted, boolean firstCandidate);
     }
+
+    /**
+     * What the timeouts of one group depend on.
+     *
+     * @param slowdown the factor by which a shortage of CPU stretches them; the two times include it
+     * @param wanted whether a client waits for the group
+     * @param firstCandidate asked once for each timeout without a leader: whether the other voters leave the election to this one
+     */
+    public record Group(
+            LongSupplier trustMillis,
+            LongSupplier longestMillis,
+            IntSupplier slowdown,
+            BooleanSupplier wanted,
+            BooleanSupplier firstCandidate) {}
 
     private final RaftServer.Division division;
     private final DivisionProperties configured;
-    private final LongSupplier trustMillis;
-    private final LongSupplier longestMillis;
+    private final TimeoutRange range;
+    private final Group group;
     private final Crowd crowd;
-    private final BooleanSupplier wanted;
     private final AtomicLong turns = new AtomicLong();
 
-    /** What is added to the timeout that the follower's timer is drawing. Ratis reads the lower bound first, and then the upper one. */
-    private volatile long addedMillis;
+    /** What a follower's or a candidate's thread is drawing from. Ratis reads the lower bound first, and then the upper one. */
+    private final ThreadLocal<TimeoutRange> drawn;
 
-    private PauseAwareTimeouts(
-            RaftServer.Division division,
-            LongSupplier trustMillis,
-            LongSupplier longestMillis,
-            Crowd crowd,
-            BooleanSupplier wanted) {
+    private PauseAwareTimeouts(RaftServer.Division division, Group group, Crowd crowd) {
         this.crowd = crowd;
-        this.wanted = wanted;
+        this.group = group;
         this.division = division;
         this.configured = division.properties();
-        this.trustMillis = trustMillis;
-        this.longestMillis = longestMillis;
+        this.range = new TimeoutRange(configured.minRpcTimeoutMs(), configured.maxRpcTimeoutMs());
+        this.drawn = ThreadLocal.withInitial(() -> range);
     }
 
     /** Replaces the division's timeouts. Must be called before the group starts. */
-    public static void install(
-            RaftServer.Division division,
-            LongSupplier trustMillis,
-            LongSupplier longestMillis,
-            Crowd crowd,
-            BooleanSupplier wanted) {
+    public static void install(RaftServer.Division division, Group group, Crowd crowd) {
         STEP_DOWN_WAIT.set(division, millis(division.properties().maxRpcTimeoutMs()));
-        PROPERTIES.set(division, new PauseAwareTimeouts(division, trustMillis, longestMillis, crowd, wanted));
-        if (crowd.isCrowded()) {
-            END_FIRST_ELECTION.invoke(division, "many groups");
-        }
+        PROPERTIES.set(division, new PauseAwareTimeouts(division, group, crowd));
+    }
+
+    /** Ends the short timeouts of the first election after a start, which no shortage of CPU stretches. It may be repeated. */
+    public static void endFirstElection(RaftServer.Division division) {
+        END_FIRST_ELECTION.invoke(division, "many groups, or a shortage of CPU");
     }
 
     private boolean lacksLeader() {
@@ -97,35 +102,50 @@ public final class PauseAwareTimeouts implements DivisionProperties {
         return division.getInfo().isLeader() && !division.getInfo().isLeaderReady();
     }
 
-    /** A leader that has removed itself sleeps this long with the lock held, so the extension has a bound. */
+    /** A leader that has removed itself sleeps this long with the lock held, so its extension has a bound. */
     @Override
     public TimeDuration minRpcTimeout() {
-        return Thread.holdsLock(division)
-                ? millis(Math.min(trustMillis.getAsLong(), 4L * configured.maxRpcTimeoutMs()))
-                : configured.minRpcTimeout();
+        if (!Thread.holdsLock(division)) {
+            return configured.minRpcTimeout();
+        }
+        long bound = 4L
+                * configured.maxRpcTimeoutMs()
+                * (division.getInfo().isLeader() ? 1 : group.slowdown().getAsInt());
+        return millis(Math.min(group.trustMillis().getAsLong(), bound));
     }
 
     @Override
     public int minRpcTimeoutMs() {
-        if (crowd.isCrowded() && RatisThreads.isTimingAFollower() && !Thread.holdsLock(division)) {
-            long turn = turns.incrementAndGet(); // This ends the turn of an election that was lost.
-            if (lacksLeader()) {
-                crowd.awaitTurn(() -> turns.get() == turn && lacksLeader() || isSettling(), wanted);
-            }
-            // A follower whose timeout expires forgets its leader, and then refuses the shared heartbeats.
-            addedMillis = lacksLeader() ? 0 : crowd.spreadMillis();
-            return (int) (configured.minRpcTimeoutMs() + addedMillis);
+        if (!isDrawing()) {
+            return configured.minRpcTimeoutMs();
         }
-        return configured.minRpcTimeoutMs();
+        TimeoutRange next = RatisThreads.isTimingAFollower()
+                ? ofFollower()
+                : range.voting(group.slowdown().getAsInt(), crowd.spreadMillis());
+        drawn.set(next);
+        return next.minMillis();
+    }
+
+    private boolean isDrawing() {
+        return (RatisThreads.isTimingAFollower() || RatisThreads.isCampaigning()) && !Thread.holdsLock(division);
+    }
+
+    private TimeoutRange ofFollower() {
+        long turn = turns.incrementAndGet(); // This ends the turn of an election that was lost.
+        boolean first = lacksLeader() && group.firstCandidate().getAsBoolean();
+        if (lacksLeader()) {
+            crowd.awaitTurn(() -> turns.get() == turn && lacksLeader() || isSettling(), group.wanted(), first);
+        }
+        int slowdown = group.slowdown().getAsInt();
+        return lacksLeader() ? range.leaderless(slowdown, first) : range.following(slowdown, crowd.spreadMillis());
     }
 
     @Override
     public TimeDuration maxRpcTimeout() {
         if (Thread.holdsLock(division)) {
-            return millis(Math.min(longestMillis.getAsLong() + crowd.spreadMillis(), Integer.MAX_VALUE));
+            return millis(Math.min(group.longestMillis().getAsLong() + crowd.spreadMillis(), Integer.MAX_VALUE));
         }
-        boolean timing = crowd.isCrowded() && RatisThreads.isTimingAFollower();
-        return millis(configured.maxRpcTimeoutMs() + (timing ? 2 * addedMillis : crowd.spreadMillis()));
+        return millis(isDrawing() ? drawn.get().maxMillis() : configured.maxRpcTimeoutMs() + crowd.spreadMillis());
     }
 
     @Override

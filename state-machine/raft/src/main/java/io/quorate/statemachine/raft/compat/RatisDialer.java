@@ -39,11 +39,13 @@ public final class RatisDialer {
     private record Dialled(String address, ManagedChannel channel) {}
 
     private final AddressBook book;
+    private final VoteRequests votes;
     private final Function<String, ManagedChannel> channels;
     private final Map<PeerId, Dialled> dialled = new ConcurrentHashMap<>();
 
     /** @param channels returns a new channel to an address, which Ratis closes */
-    public RatisDialer(AddressBook book, Function<String, ManagedChannel> channels) {
+    public RatisDialer(AddressBook book, Function<String, ManagedChannel> channels, VoteRequests votes) {
+        this.votes = votes;
         this.channels = channels;
         this.book = book;
     }
@@ -75,7 +77,8 @@ public final class RatisDialer {
         STUB.set(client, RaftServerProtocolServiceGrpc.newStub(main).withInterceptors(QuietSender.on(main)));
         BLOCKING_STUB.set(
                 client,
-                RaftServerProtocolServiceGrpc.newBlockingStub(main).withInterceptors(new NoCampaignWhileMoving(book)));
+                RaftServerProtocolServiceGrpc.newBlockingStub(main)
+                        .withInterceptors(votes, new NoCampaignWhileMoving(book)));
         ManagedChannel heartbeats = channels.apply(address);
         HEARTBEAT_CHANNEL.set(client, heartbeats);
         HEARTBEAT_STUB.set(

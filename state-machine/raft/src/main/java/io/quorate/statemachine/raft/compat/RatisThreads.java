@@ -11,6 +11,7 @@ public final class RatisThreads {
     private static final Pattern ELECTION = Pattern.compile("LeaderElection\\d+$");
 
     private static final String APPLYING = "StateMachineUpdater";
+    private static final String CAMPAIGNING = "-LeaderElection";
     private static final String FOLLOWING = "FollowerState";
 
     /** Ratis appends the simple name of each of these classes to the name of its thread, in {@code generateUnifiedName}. */
@@ -48,6 +49,11 @@ public final class RatisThreads {
     /** Returns true on the thread that waits for a follower's election timeout. Ratis interrupts it when that role ends. */
     static boolean isTimingAFollower() {
         return Thread.currentThread().getName().endsWith(FOLLOWING);
+    }
+
+    /** Returns true on the thread of an election, and on those that ask for its votes. */
+    static boolean isCampaigning() {
+        return Thread.currentThread().getName().contains(CAMPAIGNING);
     }
 
     /**

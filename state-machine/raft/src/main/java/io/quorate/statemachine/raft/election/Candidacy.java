@@ -43,6 +43,7 @@ public final class Candidacy {
 
     private boolean abdicated;
     private int checksWithoutElection;
+    private boolean reported;
 
     /**
      * @param handOn completes once the voters have the log of this replica, if it leads, or have had their time
@@ -102,11 +103,15 @@ public final class Candidacy {
     /**
      * Reopens a candidate whose election has ended with an exception, as when its vote cannot be stored on a full disk. Ratis begins no
      * further one ({@code LeaderElection.runImpl}, 3.3.0). Call this about once a second.
+     *
+     * @param slowdown of the node. During a shortage of CPU, the thread of an election can take many seconds to start
      */
-    public synchronized void check(BooleanSupplier electionRuns) {
+    public synchronized void check(BooleanSupplier electionRuns, int slowdown) {
         boolean stuck = !abdicated && elections.isCandidate() && !electionRuns.getAsBoolean();
         checksWithoutElection = stuck ? checksWithoutElection + 1 : 0;
-        if (checksWithoutElection == CHECKS_UNTIL_STUCK) {
+        reported &= stuck;
+        if (!reported && checksWithoutElection >= CHECKS_UNTIL_STUCK * slowdown) {
+            reported = true;
             log.warn(
                     "[{}] the replica is stuck as a candidate after a failed election; reopening the Raft group",
                     shard);

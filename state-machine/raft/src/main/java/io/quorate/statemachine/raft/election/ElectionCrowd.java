@@ -2,9 +2,11 @@ package io.quorate.statemachine.raft.election;
 
 import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import java.time.Duration;
+import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 
 /**
  * Keeps the groups of a node from all electing at once. Each election starts several threads, and hundreds of them delay the votes and
@@ -17,23 +19,28 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
     private static final long SPREAD_MILLIS_PER_GROUP = 40;
     private static final long MAX_SPREAD_MILLIS = 10_000;
 
-    private final ElectionTurns successions = new ElectionTurns(FEW_GROUPS, Duration.ofSeconds(2));
+    private final ElectionTurns successions;
 
     /** Such a turn lasts from the start of the election timeout until the new leader is ready. */
-    private final ElectionTurns leaderless = new ElectionTurns(LEADERLESS_AT_ONCE, Duration.ofSeconds(10));
+    private final ElectionTurns leaderless;
 
     private volatile long groups;
 
+    /** @param slowdown as {@link io.quorate.wal.engine.CpuShortage#slowdown} */
+    public ElectionCrowd(IntSupplier slowdown) {
+        this.successions = new ElectionTurns(FEW_GROUPS, Duration.ofSeconds(2), slowdown, new Random());
+        this.leaderless = new ElectionTurns(LEADERLESS_AT_ONCE, Duration.ofSeconds(10), slowdown, new Random());
+    }
+
     /** Returns a crowd for one group alone, which needs no calls of {@link #advance}. */
     public static ElectionCrowd none() {
-        return new ElectionCrowd();
+        return new ElectionCrowd(() -> 1);
     }
 
     public void setGroups(long count) {
         groups = count;
     }
 
-    @Override
     public boolean isCrowded() {
         return groups > FEW_GROUPS;
     }
@@ -58,7 +65,7 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
 
     /** Holds the thread that times a follower without a leader until it is that group's turn. An interrupt ends the wait, and is kept. */
     @Override
-    public void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted) {
+    public void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted, boolean firstCandidate) {
         if (!isCrowded() || !electing.getAsBoolean()) {
             return;
         }
@@ -77,6 +84,11 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
             @Override
             public boolean isUrgent() {
                 return wanted.getAsBoolean();
+            }
+
+            @Override
+            public boolean isPreferred() {
+                return firstCandidate;
             }
 
             @Override

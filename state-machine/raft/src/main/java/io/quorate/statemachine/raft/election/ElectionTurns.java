@@ -1,15 +1,15 @@
 package io.quorate.statemachine.raft.election;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Queue;
+import java.util.function.IntSupplier;
+import java.util.random.RandomGenerator;
 
 /**
  * Limits how many of a node's groups elect at once. If their leaders' node was only slow, most groups hear from it again
- * before their turn, and hold no election. Thread-safe.
+ * before their turn, and hold no election. While the node is short of CPU, the turns are fewer and longer. Thread-safe.
  */
 public final class ElectionTurns {
 
@@ -24,51 +24,85 @@ public final class ElectionTurns {
         default boolean isUrgent() {
             return false;
         }
+
+        /** Returns false if another node should make this attempt. It is then made here after all others. */
+        default boolean isPreferred() {
+            return true;
+        }
     }
+
+    /** A turn includes idle waits, so a slow node still needs this part of its turns to keep its processor busy. */
+    private static final int MAX_REDUCTION = 3;
 
     private record Running(Attempt attempt, long sinceNanos) {}
 
     private final List<Running> running = new ArrayList<>();
-    private final Queue<Attempt> waiting = new ArrayDeque<>();
+    private final List<Attempt> preferred = new ArrayList<>();
+
+    /** In random order, so that two nodes rarely take the same group at the same time. */
+    private final List<Attempt> others = new ArrayList<>();
+
     private final int atOnce;
     private final long turnNanos;
+    private final IntSupplier slowdown;
+    private final RandomGenerator random;
     private boolean urgentIsNext = true;
 
-    /** @param turn after how long a group that finds no majority makes room for another */
-    ElectionTurns(int atOnce, Duration turn) {
+    /**
+     * @param turn after how long a group that finds no majority makes room for another
+     * @param slowdown as {@link io.quorate.wal.engine.CpuShortage#slowdown}
+     */
+    ElectionTurns(int atOnce, Duration turn, IntSupplier slowdown, RandomGenerator random) {
         this.atOnce = atOnce;
         this.turnNanos = turn.toNanos();
+        this.slowdown = slowdown;
+        this.random = random;
     }
 
-    /** Begins an attempt now if few others run, and otherwise in a later call of {@link #advance}. */
+    /** Begins an attempt now if few others run and none waits, and otherwise in a later call of {@link #advance}. */
     synchronized void add(Attempt attempt, long nowNanos) {
-        if (running.size() < atOnce) {
+        if (hasRoom() && !isAnyWaiting()) {
             begin(attempt, nowNanos);
+        } else if (attempt.isPreferred()) {
+            preferred.add(attempt);
         } else {
-            waiting.add(attempt);
+            others.add(random.nextInt(others.size() + 1), attempt);
         }
     }
 
     /** Ends the turns that have succeeded or expired, and begins the next ones. Returns true while any waits. */
     synchronized boolean advance(long nowNanos) {
-        running.removeIf(turn ->
-                nowNanos - turn.sinceNanos() >= turnNanos || !turn.attempt().isNeeded());
-        while (running.size() < atOnce && !waiting.isEmpty()) {
+        long limit = turnNanos * slowdown.getAsInt();
+        running.removeIf(
+                turn -> nowNanos - turn.sinceNanos() >= limit || !turn.attempt().isNeeded());
+        while (hasRoom() && isAnyWaiting()) {
             Attempt next = takeNext();
             if (next.isNeeded()) {
                 begin(next, nowNanos);
             }
         }
-        return !waiting.isEmpty();
+        return isAnyWaiting();
+    }
+
+    private boolean hasRoom() {
+        return running.size() * Math.min(slowdown.getAsInt(), MAX_REDUCTION) < atOnce;
+    }
+
+    private boolean isAnyWaiting() {
+        return !preferred.isEmpty() || !others.isEmpty();
     }
 
     /** Urgent attempts get every other turn, so that those which cannot succeed do not starve the rest. */
     private Attempt takeNext() {
-        Optional<Attempt> urgent =
-                urgentIsNext ? waiting.stream().filter(Attempt::isUrgent).findFirst() : Optional.empty();
+        Optional<Attempt> urgent = urgentIsNext ? takeUrgent(preferred).or(() -> takeUrgent(others)) : Optional.empty();
         urgentIsNext = urgent.isEmpty();
+        return urgent.orElseGet(() -> (preferred.isEmpty() ? others : preferred).remove(0));
+    }
+
+    private static Optional<Attempt> takeUrgent(List<Attempt> waiting) {
+        Optional<Attempt> urgent = waiting.stream().filter(Attempt::isUrgent).findFirst();
         urgent.ifPresent(waiting::remove);
-        return urgent.orElseGet(waiting::remove);
+        return urgent;
     }
 
     private void begin(Attempt attempt, long nowNanos) {

@@ -39,10 +39,11 @@ public final class LeaderSilence {
             return Verdict.NOTHING_NEW;
         }
         long silence = silenceMillis.getAsLong();
-        long late = times.overdue().toMillis();
+        long late = times.overdueMillis();
         long left = times.longestMillis() - silence;
-        long untilLate = silence < late ? late - silence : late;
-        dueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(left > 0 ? Math.min(left, untilLate) : late);
+        long period = times.overdue().toMillis(); // A shortage of CPU may end at any time.
+        long untilLate = silence < late ? Math.min(period, late - silence) : period;
+        dueNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(left > 0 ? Math.min(left, untilLate) : period);
         overdue = silence >= late && left > 0;
         boolean first = !reported;
         reported = left <= 0;

@@ -9,6 +9,7 @@ import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.engine.GroupVoters;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -119,9 +120,11 @@ public final class Succession {
         }
     }
 
+    /** Runs a task after a delay, which is longer while the node is short of CPU. */
     private void later(long millis, Runnable task) {
         try {
-            executors.scheduler().schedule(() -> work(task), millis, TimeUnit.MILLISECONDS);
+            long delay = executors.threads().cpu().stretch(millis);
+            executors.scheduler().schedule(() -> work(task), delay, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             log.debug("[{}] the host is closed", group, closed);
         }
@@ -157,6 +160,7 @@ public final class Succession {
         private final String address;
         private final long term;
         private final Set<PeerId> agreed = ConcurrentHashMap.newKeySet();
+        private final Map<PeerId, CompletableFuture<Void>> questions = new ConcurrentHashMap<>();
         private final AtomicBoolean begun = new AtomicBoolean();
 
         Agreement(Peer leader, long term) {
@@ -194,14 +198,8 @@ public final class Succession {
             agree(members, view.self());
             for (PeerId voter : members.voters().all()) {
                 Peer peer = members.peers().get(voter);
-                if (peer != null && !voter.equals(leader) && !agreed.contains(voter)) {
-                    peers.leaderGone(peer, group, term)
-                            .thenCompose(gone -> gone ? wouldVote(peer) : CompletableFuture.completedFuture(false))
-                            .thenAccept(would -> {
-                                if (would) {
-                                    agree(members, voter);
-                                }
-                            });
+                if (peer != null && !voter.equals(leader) && !agreed.contains(voter) && !isAnswering(voter)) {
+                    questions.put(voter, ask(members, peer));
                 }
             }
             if (times > 1) {
@@ -209,6 +207,22 @@ public final class Succession {
             } else if (gone.test(address)) {
                 later(ASK_SLOWLY_MILLIS, () -> ask(1));
             }
+        }
+
+        /** A question that only waits for a processor is not repeated. */
+        private boolean isAnswering(PeerId voter) {
+            CompletableFuture<Void> last = questions.get(voter);
+            return last != null && !last.isDone() && executors.threads().cpu().isShort();
+        }
+
+        private CompletableFuture<Void> ask(GroupVoters members, Peer peer) {
+            return peers.leaderGone(peer, group, term)
+                    .thenCompose(gone -> gone ? wouldVote(peer) : CompletableFuture.completedFuture(false))
+                    .thenAccept(would -> {
+                        if (would) {
+                            agree(members, peer.id());
+                        }
+                    });
         }
 
         /**

@@ -6,6 +6,7 @@ import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerCalls;
 import java.time.Duration;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
@@ -14,6 +15,7 @@ import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
  * What the Raft groups of a node share.
  *
  * @param times how long this node waits for a leader or for followers
+ * @param followersSlowdown the largest slowdown of the nodes that follow this one
  * @param startPatience how long a new member may take to start
  * @param entryTransport moves a stream of entries to frames if the follower offers them
  */
@@ -27,5 +29,6 @@ public record RatisNode(
         NodeWatch nodes,
         Duration sendDelay,
         ElectionTimes times,
+        IntSupplier followersSlowdown,
         Duration startPatience,
         ClientInterceptor entryTransport) {}

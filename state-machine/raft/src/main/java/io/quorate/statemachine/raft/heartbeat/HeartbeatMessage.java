@@ -9,14 +9,22 @@ import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Format of a shared heartbeat: {@code u8 version, 16 cluster id} and for each group {@code 16 group id, u64 term}. The answer is
  * {@code u8 version} and a bit for each group, in the same order, lowest first: whether its follower took it. One more bit says
  * that the node tolerates the longer period; earlier releases neither set nor read it.
+ *
+ * <p>A node that is short of CPU tells its {@linkplain io.quorate.wal.engine.CpuShortage#slowdown slowdown}. In a heartbeat, that is the
+ * term of a last group with the id zero, which earlier releases take for a group that they lack. In an answer, it is the number in the five
+ * bits after the last one above, and zero stands for none.
  */
 public final class HeartbeatMessage {
     private static final byte VERSION = 1;
+
+    private static final UUID SLOWDOWN = new UUID(0, 0);
+    private static final int SLOWDOWN_BITS = 5;
 
     private HeartbeatMessage() {}
 
@@ -24,7 +32,38 @@ public final class HeartbeatMessage {
     public record Led(UUID group, long term) {}
 
     /** What one node says to another. */
-    record Heartbeat(ClusterId cluster, List<Led> groups) {}
+    record Heartbeat(ClusterId cluster, List<Led> groups) {
+        /** Returns this heartbeat with the sender's slowdown, if it has one. */
+        Heartbeat slowedBy(int slowdown) {
+            Stream<Led> last = slowdown > 1 ? Stream.of(new Led(SLOWDOWN, slowdown)) : Stream.empty();
+            return new Heartbeat(cluster, Stream.concat(groups.stream(), last).toList());
+        }
+
+        long slowdown() {
+            int last = groups.size() - 1;
+            return last >= 0 && groups.get(last).group().equals(SLOWDOWN)
+                    ? groups.get(last).term()
+                    : 1;
+        }
+
+        boolean isPatient(BitSet answer) {
+            return answer.get(groups.size());
+        }
+
+        int slowdownIn(BitSet answer) {
+            long[] bits = answer.get(groups.size() + 1, groups.size() + 1 + SLOWDOWN_BITS)
+                    .toLongArray();
+            return bits.length == 0 ? 1 : (int) bits[0];
+        }
+
+        /** Adds what the receiver says of itself to the bits of the groups. */
+        void completeAnswer(BitSet taken, boolean patient, int slowdown) {
+            taken.set(groups.size(), patient);
+            for (int bit = 0; slowdown > 1 && bit < SLOWDOWN_BITS; bit++) {
+                taken.set(groups.size() + 1 + bit, (slowdown >> bit & 1) != 0);
+            }
+        }
+    }
 
     static byte[] encode(Heartbeat heartbeat) {
         Encoder out = new Encoder(1 + 16 + heartbeat.groups().size() * 24);

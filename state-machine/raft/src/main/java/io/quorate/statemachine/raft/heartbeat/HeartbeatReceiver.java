@@ -7,7 +7,7 @@ import io.quorate.topology.ClusterId;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.UUID;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -19,19 +19,19 @@ public final class HeartbeatReceiver {
     private final ClusterId cluster;
     private final Supplier<RaftServer> server;
     private final Predicate<UUID> started;
-    private final Consumer<RaftGroupId> heard;
+    private final ObjLongConsumer<RaftGroupId> heard;
     private final boolean patient;
 
     /**
      * @param started whether a group has been opened; Ratis blocks a caller that asks for a group while it creates it
-     * @param heard is told each group that takes a heartbeat
+     * @param heard is told each group that takes a heartbeat, and the slowdown of its leader's node
      * @param patient whether this node's timeouts allow the longer period of {@link SharedHeartbeats}
      */
     public HeartbeatReceiver(
             ClusterId cluster,
             Supplier<RaftServer> server,
             Predicate<UUID> started,
-            Consumer<RaftGroupId> heard,
+            ObjLongConsumer<RaftGroupId> heard,
             boolean patient) {
         this.started = started;
         this.patient = patient;
@@ -43,9 +43,10 @@ public final class HeartbeatReceiver {
     /**
      * Takes a message and returns the answer. Takes no group's lock: whoever hangs in there keeps no other from hearing of its leader.
      *
+     * @param slowdown of this node
      * @throws io.quorate.wal.log.CorruptFormatException if it is no heartbeat
      */
-    public byte[] take(byte[] message) {
+    public byte[] take(byte[] message, int slowdown) {
         Heartbeat heartbeat = HeartbeatMessage.decode(message);
         BitSet taken = new BitSet();
         if (heartbeat.cluster().equals(cluster)) {
@@ -53,11 +54,11 @@ public final class HeartbeatReceiver {
                 Led led = heartbeat.groups().get(i);
                 if (started.test(led.group()) && take(led)) {
                     taken.set(i);
-                    heard.accept(RaftGroupId.valueOf(led.group()));
+                    heard.accept(RaftGroupId.valueOf(led.group()), heartbeat.slowdown());
                 }
             }
         }
-        taken.set(heartbeat.groups().size(), patient);
+        heartbeat.completeAnswer(taken, patient, slowdown);
         return HeartbeatMessage.encodeAnswer(taken);
     }
 

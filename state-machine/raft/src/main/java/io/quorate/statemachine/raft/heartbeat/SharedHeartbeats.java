@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.engine.CpuShortage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -24,6 +25,9 @@ import org.slf4j.LoggerFactory;
  * <p>If many followers have work at once, their senders wait for a processor, and elections would only add to the load. The message then
  * also covers those that are overdue, for up to 30 s. A single sender that hangs gets no such cover.
  *
+ * <p>The same holds while this node or a follower's is short of CPU. The message then lists all working followers, and tells them this
+ * node's slowdown, so that they wait longer for it.
+ *
  * <p>Nodes of earlier releases may time out after 150 ms. The period is therefore longer only while this node and the nodes of all its
  * followers have the default timeouts, which they say in each answer.
  *
@@ -36,6 +40,7 @@ public final class SharedHeartbeats {
     private static final int RELAXED_PERIODS = 4;
     private static final int FEW_BUSY_FOLLOWERS = 8;
     private static final long COVER_MILLIS = 30_000;
+    private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(2);
     private static final long SPACING_MILLIS_PER_FOLLOWER = 50;
 
     /** A follower of a group that is led here. */
@@ -67,7 +72,7 @@ public final class SharedHeartbeats {
         void signal();
     }
 
-    /** Brings a message to a node, and its answer back; fails within about a second if there is none. */
+    /** Brings a message to a node, and its answer back; fails if there is none in time. */
     @FunctionalInterface
     public interface Link {
         CompletableFuture<byte[]> send(String address, byte[] heartbeat);
@@ -75,6 +80,7 @@ public final class SharedHeartbeats {
 
     private final ClusterId cluster;
     private final Link link;
+    private final CpuShortage cpu;
     private final long periodMillis;
     private final long dueMillis;
     private final boolean patient;
@@ -85,18 +91,22 @@ public final class SharedHeartbeats {
     /** The nodes whose last answer allowed the longer period. */
     private final Set<String> patientNodes = ConcurrentHashMap.newKeySet();
 
+    private final Map<String, ReportedSlowdown> reports = new ConcurrentHashMap<>();
+
+    /** The largest of the reports, as of the last {@link #look}. */
+    private volatile int followersSlowdown = 1;
+
     private volatile boolean relaxed;
 
     /** As of the last {@link #look}. */
     private volatile int busyFollowers;
 
-    /** @param pace at most the shortest election timeout; a heartbeat is due at half of it */
-    public SharedHeartbeats(ClusterId cluster, Duration pace, Link link) {
-        this(cluster, pace, false, link);
-    }
-
-    /** @param patient whether this node's timeouts allow the longer period */
-    public SharedHeartbeats(ClusterId cluster, Duration pace, boolean patient, Link link) {
+    /**
+     * @param pace at most the shortest election timeout; a heartbeat is due at half of it
+     * @param patient whether this node's timeouts allow the longer period
+     */
+    public SharedHeartbeats(ClusterId cluster, Duration pace, boolean patient, Link link, CpuShortage cpu) {
+        this.cpu = cpu;
         this.patient = patient;
         this.cluster = cluster;
         this.link = link;
@@ -112,6 +122,17 @@ public final class SharedHeartbeats {
     /** Returns the least time between two heartbeats of a follower's own sender. Repeating them would add to the load that delays the answers. */
     public long spacingMillis() {
         return isBusy() ? Math.min(COVER_MILLIS / 3, busyFollowers * SPACING_MILLIS_PER_FOLLOWER) : 0;
+    }
+
+    /** Returns the slowdown of this node or of its followers' nodes, whichever is larger. */
+    public int slowdown() {
+        return Math.max(cpu.slowdown(), followersSlowdown);
+    }
+
+    /** Returns the least time between two heartbeats that a shortage of CPU demands, or zero. */
+    public long slowSpacingMillis() {
+        int slowdown = slowdown();
+        return slowdown > 1 ? slowdown * dueMillis / 2 : 0;
     }
 
     /** Returns whether this node leads so many followers that their senders must not poll. */
@@ -144,12 +165,13 @@ public final class SharedHeartbeats {
     public void look() {
         Map<String, List<Follower>> quiet = new HashMap<>();
         Set<String> nodes = new HashSet<>();
-        boolean busy = isBusy();
+        boolean slow = slowdown() > 1;
+        boolean busy = slow || isBusy();
         int idle = 0;
         for (Follower follower : followers) {
             try {
                 nodes.add(follower.address());
-                if (follower.silenceMillis() < periodMillis / 2) {
+                if (!slow && follower.silenceMillis() < periodMillis / 2) {
                     continue;
                 }
                 boolean covered = follower.isQuiet();
@@ -157,7 +179,7 @@ public final class SharedHeartbeats {
                     idle++;
                 } else if (!busy) {
                     follower.wake();
-                } else if (follower.silenceMillis() >= dueMillis()) {
+                } else if (slow || follower.silenceMillis() >= dueMillis()) {
                     follower.signal();
                     covered = follower.workedWithin(COVER_MILLIS);
                 }
@@ -170,6 +192,12 @@ public final class SharedHeartbeats {
             }
         }
         busyFollowers = followers.size() - idle;
+        reports.keySet().retainAll(nodes);
+        long now = System.nanoTime();
+        followersSlowdown = reports.values().stream()
+                .mapToInt(report -> report.at(now))
+                .max()
+                .orElse(1);
         patientNodes.retainAll(nodes);
         relaxed = patient && patientNodes.containsAll(nodes);
         sent.values().removeIf(CompletableFuture::isDone);
@@ -186,10 +214,13 @@ public final class SharedHeartbeats {
 
     private CompletableFuture<?> send(String address, List<Follower> quiet) {
         List<Led> led = quiet.stream().map(Follower::led).toList();
-        return link.send(address, HeartbeatMessage.encode(new Heartbeat(cluster, led)))
+        Heartbeat heartbeat = new Heartbeat(cluster, led).slowedBy(cpu.slowdown());
+        return link.send(address, HeartbeatMessage.encode(heartbeat))
                 .thenAccept(answer -> {
                     BitSet taken = HeartbeatMessage.decodeAnswer(answer);
-                    if (taken.get(quiet.size())) {
+                    reports.computeIfAbsent(address, first -> new ReportedSlowdown(REPORT_TIMEOUT))
+                            .set(heartbeat.slowdownIn(taken), System.nanoTime());
+                    if (heartbeat.isPatient(taken)) {
                         patientNodes.add(address);
                     } else {
                         patientNodes.remove(address);
@@ -204,8 +235,10 @@ public final class SharedHeartbeats {
                 })
                 .exceptionally(failure -> {
                     patientNodes.remove(address);
-                    quiet.forEach(SharedHeartbeats::refuse);
-                    log.debug("{} took no heartbeat; its followers are sent one each", address, failure);
+                    if (slowdown() == 1) { // Otherwise one late message would be replaced by hundreds.
+                        quiet.forEach(SharedHeartbeats::refuse);
+                    }
+                    log.debug("{} took no heartbeat", address, failure);
                     return null;
                 });
     }

@@ -185,10 +185,10 @@ final class EntryStream {
     }
 
     /** Stops waiting for overdue replies. The next heartbeat then finds out what the follower has. */
-    synchronized void expire(long nowNanos) {
+    synchronized void expire(long nowNanos, int slowdown) {
         for (Iterator<Request> requests = pending.values().iterator(); requests.hasNext(); ) {
             Request request = requests.next();
-            if (nowNanos - request.sentNanos() > timeoutNanos) {
+            if (nowNanos - request.sentNanos() > timeoutNanos * slowdown) {
                 requests.remove();
                 request.latency().stop();
                 metrics.onRequestTimeout(followerId, false);

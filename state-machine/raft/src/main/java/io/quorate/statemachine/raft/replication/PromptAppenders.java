@@ -133,6 +133,7 @@ public final class PromptAppenders implements RpcType {
             boolean metadata = shard.state().descriptor().shard().equals(ShardId.METADATA);
             this.spacing = new HeartbeatSpacing(
                     metadata ? () -> 0 : heartbeats::spacingMillis,
+                    heartbeats::slowSpacingMillis,
                     () -> shard.node().nodes().isGone(address()));
             this.own = follower.getLastRpcResponseTime();
             this.shared = own;
@@ -311,12 +312,16 @@ public final class PromptAppenders implements RpcType {
             }
             long ratis = super.getHeartbeatWaitTimeMs(); // It is zero if a heartbeat was asked for.
             long wait = Math.min(ratis, pacedHeartbeatWaitMillis());
-            long least = ratis == 0 ? 0 : spacing.millis();
+            long least = ratis == 0 ? 0 : spacing.millis(this::awaitsAnswer);
             return least == 0
                     ? wait
                     : Math.max(
                             wait,
                             least - getFollower().getLastHeartbeatSendTime().elapsedTimeMs());
+        }
+
+        private boolean awaitsAnswer() {
+            return getFollower().getLastHeartbeatSendTime().compareTo(ownAnswer()) > 0;
         }
 
         /** Ratis' rule, with the node's pace in place of the election timeout. */
@@ -354,7 +359,7 @@ public final class PromptAppenders implements RpcType {
 
         private void findLostEntries() {
             synchronized (stream) {
-                stream.expire(System.nanoTime());
+                stream.expire(System.nanoTime(), heartbeats.slowdown());
                 stream.openIfWanted();
                 repeatWhatIsNotAcknowledged();
             }
@@ -437,7 +442,9 @@ public final class PromptAppenders implements RpcType {
             if (sendsOnlyHeartbeats()) {
                 return getHeartbeatWaitTimeMs(); // looks for the checkpoint with each
             }
-            if (wait > 0 && spacing.millis() > 0 && !isQuiet()) { // Lost entries must not wait for the next heartbeat.
+            if (wait > 0
+                    && spacing.millis(this::awaitsAnswer) > 0
+                    && !isQuiet()) { // Lost entries must not wait for the next heartbeat.
                 findLostEntries();
                 return Math.min(super.getWaitTimeMs(), heartbeats.dueMillis());
             }

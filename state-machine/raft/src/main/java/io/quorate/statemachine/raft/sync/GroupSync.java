@@ -340,6 +340,10 @@ public final class GroupSync {
         rollback = check;
     }
 
+    boolean mayElect(String candidate) {
+        return rollback.mayElect(candidate);
+    }
+
     /** @throws SyncFailedException if a request or a granted vote could destroy committed entries */
     void checkRollback(Object message) {
         if (message instanceof AppendEntriesRequestProto append) {

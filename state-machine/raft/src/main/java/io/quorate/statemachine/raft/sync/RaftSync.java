@@ -173,6 +173,13 @@ public final class RaftSync {
         }
     }
 
+    /** Returns false if the sender of a request for a vote, which is a replica of this server, lacks committed entries or has forked. */
+    public boolean mayLead(RaftRpcRequestProto request) {
+        return find(request)
+                .map(group -> group.mayElect(request.getRequestorId().toStringUtf8()))
+                .orElse(true);
+    }
+
     /** Notes that a group has taken a shared heartbeat. */
     public void leaderHeard(RaftGroupId groupId) {
         ledAt.put(groupId.toByteString(), System.nanoTime());

@@ -105,13 +105,23 @@ class CandidacyTest {
     @Test
     void aCandidateWithoutAnElectionIsReopenedOnceUnlessItMustNotCampaign() {
         candidate = true;
-        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> second % 2 == 0));
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> second % 2 == 0, 1));
         candidacy.abdicate();
-        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false));
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false, 1));
         assertThat(reopened).isZero();
 
         candidacy.campaignAgain();
-        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false));
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false, 1));
         assertThat(reopened).isEqualTo(1);
+    }
+
+    @Test
+    void aCandidateWhoseElectionIsSlowToStartIsNotReopened() {
+        candidate = true;
+        IntStream.range(0, 20).forEach(second -> candidacy.check(() -> false, 10));
+        assertThat(reopened).isZero();
+
+        IntStream.range(0, 2).forEach(second -> candidacy.check(() -> false, 1));
+        assertThat(reopened).as("after the shortage of CPU has ended").isEqualTo(1);
     }
 }

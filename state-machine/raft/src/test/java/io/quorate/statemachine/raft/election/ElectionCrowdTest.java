@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -14,17 +15,17 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ElectionCrowdTest {
-    private final ElectionCrowd crowd = new ElectionCrowd();
+    private final ElectionCrowd crowd = new ElectionCrowd(() -> 1);
 
     private void takeAllTurns(BooleanSupplier lacksLeader) {
         crowd.setGroups(1_000);
         for (int group = 0; group < ElectionCrowd.LEADERLESS_AT_ONCE; group++) {
-            crowd.awaitTurn(lacksLeader, () -> false);
+            crowd.awaitTurn(lacksLeader, () -> false, true);
         }
     }
 
     private Thread waiting(BooleanSupplier lacksLeader) {
-        Thread follower = new Thread(() -> crowd.awaitTurn(lacksLeader, () -> false));
+        Thread follower = new Thread(() -> crowd.awaitTurn(lacksLeader, () -> false, true));
         follower.start();
         Awaitility.await().until(() -> follower.getState() == Thread.State.WAITING);
         return follower;
@@ -34,7 +35,7 @@ class ElectionCrowdTest {
     void aNodeWithFewGroupsIsNotAffected() {
         crowd.setGroups(16);
         for (int election = 0; election < 100; election++) {
-            crowd.awaitTurn(() -> true, () -> false);
+            crowd.awaitTurn(() -> true, () -> false, true);
         }
         assertThat(crowd.spreadMillis()).isZero();
         assertThat(crowd.advance(System.nanoTime())).isFalse();
@@ -53,7 +54,7 @@ class ElectionCrowdTest {
         long start = System.nanoTime();
         AtomicBoolean electing = new AtomicBoolean(true);
         takeAllTurns(electing::get);
-        crowd.awaitTurn(() -> false, () -> false);
+        crowd.awaitTurn(() -> false, () -> false, true);
         Thread follower = waiting(() -> true);
         assertThat(crowd.advance(start)).isTrue();
         electing.set(false);
@@ -91,7 +92,7 @@ class ElectionCrowdTest {
 
     @Test
     void groupsThatClientsWaitForGetEveryOtherTurn() {
-        ElectionTurns turns = new ElectionTurns(1, Duration.ofNanos(1));
+        ElectionTurns turns = new ElectionTurns(1, Duration.ofNanos(1), () -> 1, new Random(1));
         List<String> begun = new ArrayList<>();
         for (String name : List.of("running", "a", "b", "c", "urgent-1", "urgent-2")) {
             turns.add(new Hopeless(name, name.startsWith("urgent"), begun), 0);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,10 @@ class ElectionTurnsTest {
     private static final int AT_ONCE = 16;
     private static final long TURN_NANOS = 1_000;
 
-    private final ElectionTurns turns = new ElectionTurns(AT_ONCE, Duration.ofNanos(TURN_NANOS));
+    private int slowdown = 1;
+    private final Set<Integer> leftToOthers = new HashSet<>();
+    private final ElectionTurns turns =
+            new ElectionTurns(AT_ONCE, Duration.ofNanos(TURN_NANOS), () -> slowdown, new Random(1));
     private final List<Integer> begun = new ArrayList<>();
     private final Set<Integer> led = new HashSet<>();
 
@@ -24,6 +28,11 @@ class ElectionTurnsTest {
                 @Override
                 public boolean isNeeded() {
                     return !led.contains(group);
+                }
+
+                @Override
+                public boolean isPreferred() {
+                    return !leftToOthers.contains(group);
                 }
 
                 @Override
@@ -56,5 +65,28 @@ class ElectionTurnsTest {
         assertThat(turns.advance(TURN_NANOS - 1)).isTrue();
         assertThat(turns.advance(TURN_NANOS)).isFalse();
         assertThat(begun).hasSize(2 * AT_ONCE);
+    }
+
+    @Test
+    void aSlowNodeHasFewerTurnsAndDoesNotAddToThoseThatAreLate() {
+        slowdown = 10;
+        loseLeaders(100);
+        turns.advance(10 * TURN_NANOS - 1);
+        assertThat(begun).hasSize(6);
+
+        slowdown = 1;
+        turns.advance(10 * TURN_NANOS - 1);
+        assertThat(begun).hasSize(6 + AT_ONCE);
+    }
+
+    @Test
+    void groupsThatAreLeftToOtherNodesComeLast() {
+        leftToOthers.addAll(List.of(AT_ONCE, AT_ONCE + 1));
+        loseLeaders(2 * AT_ONCE + 2);
+
+        turns.advance(TURN_NANOS);
+        assertThat(begun).hasSize(2 * AT_ONCE).doesNotContainAnyElementsOf(leftToOthers);
+        turns.advance(2 * TURN_NANOS);
+        assertThat(begun).containsAll(leftToOthers);
     }
 }

@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class LeaderSilenceTest {
     private long now;
     private long heardAt;
+    private int slowdown = 1;
     private final List<Long> late = new ArrayList<>();
     private final RunningClock clock = new RunningClock(() -> now, 10, 2_000);
     private final LeaderSilence silence = new LeaderSilence(
@@ -21,7 +22,8 @@ class LeaderSilenceTest {
                     Duration.ofMillis(300),
                     Duration.ofMillis(1_350),
                     Duration.ofSeconds(2),
-                    clock),
+                    clock,
+                    () -> slowdown),
             () -> now - heardAt,
             0);
 
@@ -65,5 +67,22 @@ class LeaderSilenceTest {
         assertThat(silence.isDistrusted()).isFalse();
         assertThat(run(1_800)).isEmpty();
         assertThat(run(300)).hasSize(1);
+    }
+
+    @Test
+    void aShortageOfCpuStretchesTheTimeoutOnlyWhileItLasts() {
+        slowdown = 10;
+        assertThat(run(12_000)).isEmpty();
+        assertThat(silence.isDistrusted()).isFalse();
+        assertThat(late).allMatch(at -> at >= 3_000);
+
+        slowdown = 1;
+        assertThat(run(300)).hasSize(1);
+    }
+
+    @Test
+    void aSilentLeaderTimesOutDuringAShortageOfCpuToo() {
+        slowdown = 10;
+        assertThat(run(30_000)).containsExactly(20_000L);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -133,5 +134,19 @@ class SuccessionTest {
         executors.close();
         assertThat(peers.openForLeader()).isEmpty();
         assertThat(campaigns).isEmpty();
+    }
+
+    @Test
+    void aNodeThatIsShortOfCpuRepeatsNoOpenQuestion() throws Exception {
+        IntStream.range(0, 3).forEach(sample -> executors.threads().cpu().record(50));
+        group.follow("b");
+        gone.add(ADDRESS);
+        succession.nodeGone(ADDRESS);
+        asked(1);
+        executors.scheduler().schedule(() -> {}, 200, TimeUnit.MILLISECONDS).get();
+
+        asked(1).get(0).answer().complete(false);
+        Awaitility.await("a further question").atMost(PATIENCE).until(() -> peers.openForLeader().stream()
+                .anyMatch(question -> !question.answer().isDone()));
     }
 }

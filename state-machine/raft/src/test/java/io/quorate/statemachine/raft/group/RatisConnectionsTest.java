@@ -5,6 +5,7 @@ import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.raft.replication.PromptAppenders;
 import io.quorate.statemachine.shard.peer.RefusingPort;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.engine.CpuShortage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -67,7 +68,9 @@ class RatisConnectionsTest {
                 new SharedHeartbeats(
                         new ClusterId(UUID.randomUUID()),
                         Duration.ofMillis(150),
-                        (address, heartbeat) -> new CompletableFuture<>()));
+                        false,
+                        (address, heartbeat) -> new CompletableFuture<>(),
+                        new CpuShortage()));
         return RaftServer.newBuilder()
                 .setServerId(peer("a", "127.0.0.1:1").getId())
                 .setGroup(group)

@@ -43,7 +43,7 @@ public final class TestGroup implements GroupView {
     }
 
     /** This replica was elected in a later term, of which nothing is committed yet. */
-    void leadAnew(long later) {
+    public void leadAnew(long later) {
         leader = peer("a");
         term = later;
     }

@@ -83,7 +83,8 @@ class HeartbeatReceiverTest {
 
     private boolean takes(RaftNode node, ClusterId cluster, UUID id, long term) {
         byte[] heartbeat = HeartbeatMessage.encode(new Heartbeat(cluster, List.of(new Led(id, term))));
-        byte[] answer = new HeartbeatReceiver(CLUSTER, node::server, group -> true, group -> {}, false).take(heartbeat);
+        byte[] answer = new HeartbeatReceiver(CLUSTER, node::server, group -> true, (group, slowdown) -> {}, false)
+                .take(heartbeat, 1);
         return HeartbeatMessage.decodeAnswer(answer).get(0);
     }
 

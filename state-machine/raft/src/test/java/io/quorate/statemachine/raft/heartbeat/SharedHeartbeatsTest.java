@@ -4,20 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.engine.CpuShortage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SharedHeartbeatsTest {
     private static final long PERIOD = 300;
 
     private final List<Message> sent = new ArrayList<>();
+    private final CpuShortage cpu = new CpuShortage();
     private final SharedHeartbeats heartbeats =
-            new SharedHeartbeats(new ClusterId(new UUID(1, 1)), Duration.ofMillis(3 * PERIOD), this::send);
+            new SharedHeartbeats(new ClusterId(new UUID(1, 1)), Duration.ofMillis(3 * PERIOD), false, this::send, cpu);
 
     private record Message(String address, List<Led> groups, CompletableFuture<byte[]> answer) {
         void answer(int... taken) {
@@ -176,8 +179,8 @@ class SharedHeartbeatsTest {
 
     @Test
     void thePeriodDoublesOnlyWhileEveryNodeAllowsIt() {
-        SharedHeartbeats patient =
-                new SharedHeartbeats(new ClusterId(new UUID(1, 1)), Duration.ofMillis(3 * PERIOD), true, this::send);
+        SharedHeartbeats patient = new SharedHeartbeats(
+                new ClusterId(new UUID(1, 1)), Duration.ofMillis(3 * PERIOD), true, this::send, cpu);
         patient.add(new Follower("new", 1));
         patient.look();
         assertThat(patient.periodMillis()).isEqualTo(PERIOD);
@@ -248,5 +251,35 @@ class SharedHeartbeatsTest {
         heartbeats.remove(former);
         heartbeats.look();
         assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void aSlowNodeTellsEachWorkingFollowerAndWakesNoneForALateAnswer() {
+        IntStream.range(0, 3).forEach(sample -> cpu.record(100));
+        Follower busy = overdue(1);
+        busy.silence = 0;
+        overdue(2).stuckMillis = 30_000;
+
+        heartbeats.look();
+        sent.get(0).answer().completeExceptionally(new IllegalStateException("no answer in time"));
+
+        assertThat(sent.get(0).groups()).containsExactly(busy.led(), new Led(new UUID(0, 0), 4));
+        assertThat(busy.refusals).isZero();
+        assertThat(busy.answers).isZero();
+    }
+
+    @Test
+    void aLeaderWithSpareCpuAdaptsToASlowFollowerWhileItHasOne() {
+        Follower slow = follower("a", 1);
+        heartbeats.look();
+        sent.get(0).answer(0, 6); // Bit 6 stands for a slowdown of 16.
+        heartbeats.look();
+        assertThat(heartbeats.slowdown()).isEqualTo(16);
+        assertThat(heartbeats.slowSpacingMillis()).isEqualTo(8 * heartbeats.dueMillis());
+        assertThat(sent.get(1).groups()).as("it claims no slowdown of its own").containsExactly(slow.led());
+
+        heartbeats.remove(slow);
+        heartbeats.look();
+        assertThat(heartbeats.slowSpacingMillis()).isZero();
     }
 }

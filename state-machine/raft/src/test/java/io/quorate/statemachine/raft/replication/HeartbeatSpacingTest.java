@@ -6,9 +6,10 @@ import org.junit.jupiter.api.Test;
 
 class HeartbeatSpacingTest {
     private long nodeSpacing = 5_000;
+    private long slowSpacing;
     private boolean gone;
 
-    private final HeartbeatSpacing spacing = new HeartbeatSpacing(() -> nodeSpacing, () -> gone);
+    private final HeartbeatSpacing spacing = new HeartbeatSpacing(() -> nodeSpacing, () -> slowSpacing, () -> gone);
 
     @Test
     void aFollowerThatTakesNoSharedHeartbeatsGetsItsOwnOnTime() {
@@ -28,5 +29,16 @@ class HeartbeatSpacingTest {
         nodeSpacing = 0;
         assertThat(spacing.millis()).isZero();
         assertThat(spacing.holdsRetries()).isFalse();
+    }
+
+    @Test
+    void aSlowNodeDoesNotRepeatAHeartbeatThatIsUnansweredOrCovered() {
+        nodeSpacing = 0;
+        assertThat(spacing.millis(() -> true)).isZero();
+        slowSpacing = 2_000;
+        assertThat(spacing.millis(() -> true)).isEqualTo(2_000);
+        assertThat(spacing.millis(() -> false)).isZero();
+        spacing.setCovered(true);
+        assertThat(spacing.millis(() -> false)).isEqualTo(2_000);
     }
 }

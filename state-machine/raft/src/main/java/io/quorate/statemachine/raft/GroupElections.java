@@ -1,0 +1,108 @@
+package io.quorate.statemachine.raft;
+
+import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
+import io.quorate.statemachine.raft.election.Campaign;
+import io.quorate.statemachine.raft.election.ElectionCrowd;
+import io.quorate.statemachine.raft.election.FirstCandidate;
+import io.quorate.statemachine.raft.election.LeaderSilence;
+import io.quorate.statemachine.raft.election.Resignation;
+import io.quorate.statemachine.raft.election.Succession;
+import io.quorate.statemachine.raft.group.ElectionTimes;
+import io.quorate.statemachine.raft.group.RaftView;
+import io.quorate.statemachine.raft.group.RatisNode;
+import io.quorate.statemachine.raft.heartbeat.ReportedSlowdown;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import java.util.UUID;
+
+/** Decides when one replica gives up on its leader and campaigns. The node's timer owns {@link #tick}; all else is thread-safe. */
+final class GroupElections {
+    private final RaftView view;
+    private final RatisNode node;
+    private final Campaign campaign;
+    private final ElectionCrowd crowd;
+    private final ReportedSlowdown leaderSlowdown;
+    private final ElectionTimes times;
+    private final LeaderSilence silence;
+    private final Resignation resignation;
+    private final Succession succession;
+    private final FirstCandidate first;
+
+    /** Whether a client has asked for this group since it last learned of a leader. */
+    private volatile boolean wanted;
+
+    GroupElections(RaftView view, UUID group, RatisNode node, Campaign campaign, ElectionCrowd crowd) {
+        this.view = view;
+        this.node = node;
+        this.campaign = campaign;
+        this.crowd = crowd;
+        this.leaderSlowdown = new ReportedSlowdown(node.times().longest());
+        this.times = node.times().alsoSlowedBy(this::othersSlowdown);
+        this.silence = new LeaderSilence(times, view::leaderSilenceMillis, System.nanoTime());
+        this.resignation = new Resignation(view, group, node.peers());
+        this.succession = new Succession(view, group, node.peers(), node.executors(), this::hasLost, this::succeed);
+        this.first = new FirstCandidate(view, group);
+    }
+
+    /** A follower waits longer only for a slow leader, and not because some other node is slow. */
+    private int othersSlowdown() {
+        int followers = node.followersSlowdown().getAsInt();
+        return followers > 1 && view.leads() ? followers : leaderSlowdown.at(System.nanoTime());
+    }
+
+    PauseAwareTimeouts.Group timeouts() {
+        return new PauseAwareTimeouts.Group(
+                times::trustMillis, times::longestMillis, times.slowdown(), () -> wanted, first::claim);
+    }
+
+    void leaderChanged() {
+        wanted = false;
+        leaderSlowdown.set(1, System.nanoTime());
+    }
+
+    /** Notes what a shared heartbeat said of the leader's node. */
+    void leaderReported(long slowdown) {
+        leaderSlowdown.set(slowdown, System.nanoTime());
+    }
+
+    /** Notes that a client waits for the group. */
+    void want() {
+        if (!wanted && crowd.isCrowded() && view.leader().isEmpty()) {
+            wanted = true;
+        }
+    }
+
+    /** As {@link Succession#agrees}. */
+    boolean agrees(long term) {
+        return succession.agrees(term);
+    }
+
+    /** Returns true if the next call is needed within a few milliseconds. */
+    boolean tick(long nowNanos) {
+        LeaderSilence.Verdict verdict = silence.check(nowNanos);
+        if (verdict == LeaderSilence.Verdict.TIMED_OUT) {
+            view.leader().map(Peer::address).ifPresent(this::nodeGone);
+        } else if (verdict == LeaderSilence.Verdict.LATE) {
+            resignation.ask(this::nodeGone);
+        }
+        return silence.isLate();
+    }
+
+    /** The node at an address has ended, resigned or fallen silent. */
+    void nodeGone(String address) {
+        if (view.leader().filter(leader -> leader.address().equals(address)).isPresent()) {
+            crowd.succeed(succession.attemptAgainst(address));
+        }
+    }
+
+    private boolean hasLost(String leader) {
+        return node.nodes().isGone(leader) || silence.isDistrusted() || resignation.isKnown();
+    }
+
+    /** The leader may have been heard again while the other voters were asked. */
+    private void succeed(PeerId leader) {
+        if (view.leader().map(Peer::address).filter(this::hasLost).isPresent()) {
+            campaign.against(leader);
+        }
+    }
+}
