@@ -3,6 +3,7 @@ package io.quorate.tests.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -41,6 +43,8 @@ class SharedHeartbeatsTest {
         private final AtomicInteger own = new AtomicInteger();
         private final AtomicInteger shared = new AtomicInteger();
         private final boolean old;
+        private final PeerGate gate = new PeerGate();
+        private volatile boolean dropped;
 
         Heartbeats(boolean old) {
             this.old = old;
@@ -56,15 +60,25 @@ class SharedHeartbeatsTest {
                     return new ServerCall.Listener<>() {};
                 }
             }
-            return new SimpleForwardingServerCallListener<>(next.startCall(call, headers)) {
+            return new SimpleForwardingServerCallListener<>(gate.interceptCall(call, headers, next)) {
                 @Override
                 public void onMessage(Q message) {
                     if (message instanceof AppendEntriesRequestProto append && append.getEntriesCount() == 0) {
                         own.incrementAndGet();
+                        if (dropped) {
+                            call.request(1);
+                            return;
+                        }
                     }
                     super.onMessage(message);
                 }
             };
+        }
+
+        /** Drops heartbeats of both kinds, or no longer. Requests for votes still arrive. */
+        void drop(boolean now) {
+            dropped = now;
+            gate.silence(now);
         }
 
         /** Of Ratis' own within twice the longest election timeout, in which each shard and follower would be sent four at least. */
@@ -102,7 +116,7 @@ class SharedHeartbeatsTest {
     }
 
     @Test
-    void quietShardsShareTheirHeartbeats() {
+    void quietShardsShareTheirHeartbeats() throws InterruptedException {
         Heartbeats heartbeats = new Heartbeats(false);
         try (InProcessCluster cluster = cluster()) {
             List<ShardDescriptor> shards = start(cluster, heartbeats);
@@ -114,7 +128,27 @@ class SharedHeartbeatsTest {
                     });
             assertThat(heartbeats.shared).hasPositiveValue();
             appendToAll(cluster, shards);
+
+            assertThatASlowLeaderKeepsItsOffice(cluster, shards.get(0), heartbeats);
         }
+    }
+
+    /** Only the leader's node is short of CPU, so its followers must have learned that from it. */
+    private static void assertThatASlowLeaderKeepsItsOffice(
+            InProcessCluster cluster, ShardDescriptor shard, Heartbeats heartbeats) throws InterruptedException {
+        String leader = cluster.awaitLeader(shard);
+        long term = cluster.shard(leader, shard).status().epoch();
+        ThreadOwner threads = cluster.host(leader).shards().executors().threads();
+        threads.timer("shortage", ThreadOwner.Stop.INTERRUPT)
+                .scheduleAtFixedRate(() -> threads.cpu().record(60_000), 0, 20, TimeUnit.MILLISECONDS);
+        heartbeats.ownInAWhile(); // The followers draw their next timeouts meanwhile.
+
+        heartbeats.drop(true);
+        heartbeats.ownInAWhile();
+        heartbeats.drop(false);
+
+        appendToAll(cluster, List.of(shard));
+        assertThat(cluster.leader(shard).status().epoch()).isEqualTo(term);
     }
 
     @Test
