@@ -31,9 +31,6 @@ public final class ElectionTurns {
         }
     }
 
-    /** A turn includes idle waits, so a slow node still needs this part of its turns to keep its processor busy. */
-    private static final int MAX_REDUCTION = 3;
-
     private record Running(Attempt attempt, long sinceNanos) {}
 
     private final List<Running> running = new ArrayList<>();
@@ -84,8 +81,9 @@ public final class ElectionTurns {
         return isAnyWaiting();
     }
 
+    /** With fewer than half of the turns, a slow node would spend most of its time on periodic work. */
     private boolean hasRoom() {
-        return running.size() * Math.min(slowdown.getAsInt(), MAX_REDUCTION) < atOnce;
+        return running.size() < (slowdown.getAsInt() > 1 ? atOnce / 2 : atOnce);
     }
 
     private boolean isAnyWaiting() {

@@ -418,7 +418,7 @@ public final class PromptAppenders implements RpcType {
         /** Ratis polls at this interval until its stream is ready, and otherwise every millisecond, which starves the thread that readies it. */
         @Override
         protected TimeDuration getWaitTimeMin() {
-            return heartbeats.isCrowded() ? CROWDED_POLL : super.getWaitTimeMin();
+            return heartbeats.isCrowded() || heartbeats.slowdown() > 1 ? CROWDED_POLL : super.getWaitTimeMin();
         }
 
         @Override
@@ -478,7 +478,7 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public boolean isQuiet() {
-            boolean quiet = isRunning() && lacksNothing() && ownSilenceMillis() < OWN_MILLIS;
+            boolean quiet = isRunning() && lacksNothing() && ownSilenceMillis() < OWN_MILLIS * heartbeats.slowdown();
             if (quiet) {
                 quietNanos = System.nanoTime();
             }

@@ -72,11 +72,11 @@ class ElectionTurnsTest {
         slowdown = 10;
         loseLeaders(100);
         turns.advance(10 * TURN_NANOS - 1);
-        assertThat(begun).hasSize(6);
+        assertThat(begun).hasSize(AT_ONCE / 2);
 
         slowdown = 1;
         turns.advance(10 * TURN_NANOS - 1);
-        assertThat(begun).hasSize(6 + AT_ONCE);
+        assertThat(begun).hasSize(AT_ONCE / 2 + AT_ONCE);
     }
 
     @Test

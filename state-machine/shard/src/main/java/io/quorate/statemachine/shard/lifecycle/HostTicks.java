@@ -134,10 +134,12 @@ final class HostTicks {
     private void countIdleTime() {
         Map<UUID, IdleReading> readings = new HashMap<>();
         int questions = 0;
+        // Each late check is a gap in the count, after which all replicas would ask again.
+        int maxQuestions = host.executors().threads().cpu().isShort() ? 1 : QUESTIONS_PER_WATCH;
         for (ServedReplicas.Served hosted : lives.served().all()) {
             ShardTime time = hosted.shard().time();
             try {
-                questions += time.check(questions < QUESTIONS_PER_WATCH) ? 1 : 0;
+                questions += time.check(questions < maxQuestions) ? 1 : 0;
             } catch (RuntimeException e) {
                 log.debug("a replica that is being closed counts no time", e);
             }
