@@ -68,8 +68,8 @@ class MirrorCommandTest {
             long b = lsn("b", at);
             run(there);
             run(back);
-            assertThat(lsn("a", at)).as("nothing is told of for ever").isEqualTo(a + 1); // the slot, created again
-            assertThat(lsn("b", at)).isEqualTo(b + 1);
+            assertThat(lsn("a", at)).as("nothing is told of for ever").isEqualTo(a);
+            assertThat(lsn("b", at)).isEqualTo(b);
 
             run("kv put a a/3 three" + at);
             run("kv delete a a/1" + at);

@@ -2,11 +2,15 @@ package io.quorate.cli.command.cluster;
 
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.OnCluster;
+import io.quorate.failover.backup.BackupScheduleAdmin;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.EndingCopies;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,15 +41,39 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
 
     @Override
     public void run() {
-        withAdmin(admin -> {
+        List<String> warnings = withAdmin(admin -> {
             Optional<String> loss = shard.equals(ShardId.METADATA) ? Optional.empty() : loss(admin);
             // where it is not there, the cluster says whether it ever was
-            loss.ifPresent(text -> Confirmation.of(output()).require(confirmed, text));
-            admin.removeShard(shard);
+            List<String> lacking = new ArrayList<>();
+            loss.ifPresent(text -> lacking.addAll(prepare(admin, text)));
+            lacking.addAll(admin.typed().removeShard(shard).warnings());
             loss.ifPresent(output()::progress);
-            return shard;
+            return lacking;
         });
-        printResult(Map.of("removed", shard), "shard " + shard + " is removed");
+        printResult(output().withWarnings(Map.of("removed", shard), warnings), "shard " + shard + " is removed");
+    }
+
+    /** Asks for consent, lets the shard's copies catch up, and returns what they lack. */
+    private List<String> prepare(ClusterAdmin admin, String loss) {
+        EndingCopies copies = new EndingCopies(admin, shard);
+        Optional<String> files = copies.files();
+        Confirmation.of(output())
+                .require(confirmed, loss + files.map("; "::concat).orElse(""));
+        List<String> warnings = new ArrayList<>(copies.completeSlots());
+        files.ifPresent(warnings::add);
+        lastBackup(admin).ifPresent(warnings::add);
+        return warnings;
+    }
+
+    private Optional<String> lastBackup(ClusterAdmin admin) {
+        try {
+            return BackupScheduleAdmin.of(admin).status().map(status -> status.lastComplete()
+                    .map(time -> "the last complete scheduled backup is of " + time.truncatedTo(ChronoUnit.SECONDS)
+                            + ", and lacks any later writes to shard " + shard)
+                    .orElse("the schedule has made no complete backup of shard " + shard));
+        } catch (AdminException schedulesNoBackups) {
+            return Optional.empty();
+        }
     }
 
     /** What goes with the shard; empty if it is not there. */

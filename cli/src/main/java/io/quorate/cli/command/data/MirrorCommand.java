@@ -17,14 +17,12 @@ import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.statemachine.subscribe.KvFilter;
 import io.quorate.statemachine.subscribe.KvMirror;
 import io.quorate.statemachine.subscribe.KvSource;
-import io.quorate.statemachine.subscribe.SameShard;
-import io.quorate.statemachine.subscribe.Subscription;
+import io.quorate.statemachine.subscribe.Mirror;
+import io.quorate.statemachine.subscribe.MirrorSlot;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.slot.SlotCommand;
-import io.quorate.wal.slot.SlotCommand.Operation;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -106,15 +104,14 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
     public void run() {
         ShardDescriptor from = cluster().find(output()::progress, shard());
         ShardKinds.require(from, KvApplication.NAME);
-        SlotCommand slot = SlotCommand.of(Operation.CREATE, name);
-        cluster().admin(output()::progress, admin -> admin.typed().changeSlot(shard(), slot));
+        MirrorSlot slot = cluster().admin(output()::progress, admin -> MirrorSlot.ensure(admin, shard(), name));
         ShardId target = into == null ? shard() : into;
         Outage outage = new Outage("mirror");
         Lsn[] reached = {Lsn.ZERO};
         int moved = 0;
         while (true) {
             try {
-                follow(from, target, outage, reached);
+                follow(from, slot, target, outage, reached);
                 output().print(
                                 Map.of("shard", shard().value(), "into", target.value(), "lsn", reached[0].value()),
                                 "shard " + target + " has what shard " + shard() + " had up to entry " + reached[0]);
@@ -139,29 +136,32 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
         }
     }
 
-    private void follow(ShardDescriptor from, ShardId target, Outage outage, Lsn[] reached) {
-        cluster().admin(trouble -> {}, admin -> {
-            try (QuorateClient here = cluster().client(from);
-                    QuorateClient there = cluster().clientOf(other.addresses())) {
-                KvMirror mirror = new KvMirror(
-                        new KvSource(admin, from, KvClient.of(here.shard(shard()))),
-                        KvClient.of(there.shard(target)),
-                        name,
-                        new KvFilter(operation.type, Bytes.utf8(prefix)),
-                        warning -> output().note("mirror: " + warning));
-                Subscription subscription = new Subscription(admin, shard(), name, entry -> true, mirror);
-                SameShard.require(admin, from); // as before an outage
-                boolean any;
-                do {
-                    any = subscription.deliver();
-                    reached[0] = subscription.delivered();
-                    if (outage.isOver()) {
-                        output().note("mirror: goes on from entry " + reached[0]);
+    private void follow(ShardDescriptor from, MirrorSlot slot, ShardId target, Outage outage, Lsn[] reached) {
+        cluster().admin(trouble -> {}, source -> cluster()
+                .adminOf(other.addresses(), trouble -> {}, cluster().timeout(), admin -> {
+                    try (QuorateClient here = cluster().client(from);
+                            QuorateClient there = cluster().clientOf(other.addresses())) {
+                        Mirror mirror = new Mirror(
+                                new KvSource(source, from, KvClient.of(here.shard(shard()))),
+                                new KvSource(admin, admin.find(target), KvClient.of(there.shard(target))),
+                                slot,
+                                new KvFilter(operation.type, Bytes.utf8(prefix)),
+                                warning -> output().note("mirror: " + warning));
+                        return deliver(mirror, outage, reached);
                     }
-                } while (any || !once);
-                return reached[0];
+                }));
+    }
+
+    private Lsn deliver(Mirror mirror, Outage outage, Lsn[] reached) {
+        boolean any;
+        do {
+            any = mirror.deliver();
+            reached[0] = mirror.delivered();
+            if (outage.isOver()) {
+                output().note("mirror: goes on from entry " + reached[0]);
             }
-        });
+        } while (any || !once);
+        return reached[0];
     }
 
     private static void pause() {

@@ -18,6 +18,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.EndingCopies;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -261,6 +262,7 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Confirmation.of(output()).require(confirmed, "standby " + slot + " of shard " + shard() + " falls behind");
+            List<String> warnings = withAdmin(admin -> new EndingCopies(admin, shard()).completeSlot(slot));
             SlotCommand command = SlotCommand.of(Operation.DROP, slot);
             Logged answer = withAdmin(admin -> {
                 Logged dropped = admin.typed().changeSlot(shard(), command);
@@ -268,7 +270,7 @@ public final class StandbyCommand extends CommandGroup {
                 return dropped;
             });
             printResult(
-                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()),
+                    output().withWarnings(Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()), warnings),
                     "nothing more is sent to standby " + slot + " of shard " + shard());
         }
     }
@@ -322,7 +324,12 @@ public final class StandbyCommand extends CommandGroup {
                         ". The primary's log differs from this one before that entry, too: 'quorate standby rejoin' in its cluster"
                                 + " saves what only it has";
             }
-            printResult(answer, text);
+            String slots =
+                    "a standby has none of its primary's slots, so mirrors and subscriptions must be set up again";
+            output().note("warning: " + slots);
+            ObjectNode json = AdminJson.write(answer);
+            json.putArray("warnings").add(slots);
+            printResult(json, text);
         }
 
         /** Promoting again changes nothing, and returns the report of what was lost. */
@@ -372,6 +379,7 @@ public final class StandbyCommand extends CommandGroup {
             Confirmation.of(output()).require(confirmed, "shard " + shard() + " takes no more writes");
             Switchover answer = withAdmin(admin -> {
                 Switchover demoted = admin.typed().demoteShard(shard());
+                demoted.notCarriedOver().forEach(lacking -> output().note("warning: " + lacking));
                 LapseNotices.afterDemotion(admin, shard(), output());
                 return demoted;
             });

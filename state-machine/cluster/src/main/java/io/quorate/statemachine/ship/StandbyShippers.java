@@ -173,6 +173,19 @@ public final class StandbyShippers implements AutoCloseable {
         return new SuccessorCheck(shard, last, connect).objection(successor, threads);
     }
 
+    /**
+     * Returns whether the reader of a slot has ever confirmed an entry. Blocking.
+     *
+     * @throws ReadUnavailableException if this node cannot tell now
+     */
+    public static boolean wasConfirmed(HostedShard shard, String slot) {
+        try {
+            return new SlotSource(shard, slot, "").wasConfirmed();
+        } catch (StandbyLostException e) {
+            throw new ReadUnavailableException(RejectReason.UNAVAILABLE, e.getMessage());
+        }
+    }
+
     private void pushBack(Collection<HostedShard> shards) {
         Map<UUID, Rejected> refusals = new HashMap<>();
         running.forEach((key, sender) -> sender.backPressure().ifPresent(why -> refusals.put(key.group(), why)));

@@ -72,13 +72,14 @@ public final class KvMirror implements Subscriber {
     private final Bytes positionKey;
     private final Consumer<String> warnings;
     private Optional<Bytes> position;
+    private Optional<MirrorPosition.Mark> mark;
     private int passed;
 
     /**
      * @param from the shard whose keys are wanted
      * @param name of the mirror, the same after a restart
      * @param filter the writes that are wanted, also within a transaction
-     * @throws IllegalStateException if a mirror of that name followed another shard
+     * @throws IllegalStateException if a mirror of that name followed another shard, or the source has lost entries that were copied
      */
     public KvMirror(KvSource from, KvClient to, String name, KvFilter filter) {
         this(from, to, name, filter, warning -> log.warn("[{}] {}", name, warning));
@@ -98,6 +99,22 @@ public final class KvMirror implements Subscriber {
                     + " follows another shard, or an earlier one of this name: choose another name, or delete key "
                     + positionKey.utf8() + " where it writes, and copy what is there already");
         }
+        this.mark = position.flatMap(MirrorPosition::decode).flatMap(MirrorPosition::last);
+        requireSameHistory();
+    }
+
+    /** Fails if the source went back to an earlier state. Its new entries would otherwise be skipped up to the position. */
+    void requireSameHistory() {
+        if (mark.isPresent() && from.hasLost(mark.get())) {
+            throw new MirrorGapException("shard " + from.shard().shard() + " no longer has its entry "
+                    + mark.get().lsn() + ", which was mirrored, as after its disks were restored from an image."
+                    + " The target may be the last copy of those writes, and lacks the later ones");
+        }
+    }
+
+    /** Stores a position up to which the source has nothing for this mirror. */
+    void skipTo(Lsn lsn) {
+        commit(List.of(), at(lsn));
     }
 
     /** Another mirror of the same name has written meanwhile, or this one, before it lost the answer. */
@@ -116,7 +133,7 @@ public final class KvMirror implements Subscriber {
     }
 
     private Bytes at(Lsn lsn) {
-        return Bytes.utf8(lsn + " " + source);
+        return new MirrorPosition(lsn, mark, source).encode();
     }
 
     /** Of users' entries that write something wanted, and are not there yet. */
@@ -161,6 +178,10 @@ public final class KvMirror implements Subscriber {
 
     @Override
     public void take(List<LogEntry> entries, Lsn upTo) {
+        requireSameHistory();
+        if (!entries.isEmpty()) {
+            mark = Optional.of(MirrorPosition.Mark.of(entries.get(entries.size() - 1)));
+        }
         List<KvChange> changes = changes(entries);
         // Entries without effect never come here, but the slot must still let them go.
         boolean isFarAhead = upTo.value() - position().value() >= MOST_PASSED;

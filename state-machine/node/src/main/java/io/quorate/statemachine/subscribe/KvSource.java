@@ -5,10 +5,14 @@ import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogSlice;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Numbering;
 import java.time.Duration;
 import java.util.HashMap;
@@ -16,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 
@@ -46,6 +51,33 @@ public record KvSource(ClusterAdmin cluster, ShardDescriptor shard, KvClient key
             found.put(entry.key(), new KvEntry(entry.key(), entry.value(), lsn));
         }
         return found;
+    }
+
+    /** Returns true if the log has another entry at that LSN, or ends before it. One that the log has released counts as kept. Blocking. */
+    boolean hasLost(MirrorPosition.Mark entry) {
+        if (mayHave(entry)) {
+            return false;
+        }
+        // A new leader may not have applied the entry yet.
+        keys.withConsistency(ReadConsistency.LINEARIZABLE).get(Bytes.utf8(KvMirror.POSITIONS));
+        boolean lost = !mayHave(entry);
+        SameShard.require(cluster, shard);
+        return lost;
+    }
+
+    private boolean mayHave(MirrorPosition.Mark entry) {
+        LogOps.Tail request =
+                new LogOps.Tail(shard.shard(), entry.lsn(), Optional.of(1), 0, VersionSupport.FEATURE_LEVELS.newest());
+        try {
+            return NodeModules.calls(cluster).onLeader(LogOps.TAIL, request).entries().stream()
+                    .map(found -> new MirrorPosition.Mark(found.lsn(), found.epoch(), found.timestampMillis()))
+                    .anyMatch(entry::equals);
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.TRUNCATED) {
+                throw e;
+            }
+            return true;
+        }
     }
 
     /** Those of these entries of which the log shows that no mirror wrote them. Blocking. */

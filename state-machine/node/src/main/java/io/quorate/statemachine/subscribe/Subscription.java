@@ -4,6 +4,8 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.OlderReaders;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.LogEntry;
@@ -133,7 +135,8 @@ public final class Subscription {
      *
      * @return whether there was anything, wanted or not
      * @throws io.quorate.statemachine.service.AdminException {@code UNKNOWN_SHARD} if the shard was removed; {@code REFUSED} if
-     *     the slot is paused, invalidated or dropped. Nothing was delivered then, and the call may be repeated once the slot is resumed
+     *     the slot is paused, invalidated or dropped. Nothing was delivered then, and the call may be repeated once the slot is resumed.
+     *     It is also {@code REFUSED} after the last entry of a shard that was split, or whose place a standby has taken
      */
     public boolean deliver() {
         LogSlice slice = publisher.tail(shard, new Lsn(next), WAIT);
@@ -147,10 +150,20 @@ public final class Subscription {
             news = entries.isEmpty() ? news : upTo.value();
             next = slice.next().value();
         }
+        if (!any && isReplaced() && publisher.typed().leader(shard).appliedLsn() < next) {
+            throw new AdminException(
+                    AdminError.REFUSED,
+                    "shard " + shard + " was split or replaced by its standby, and ends with entry " + delivered()
+                            + ", which was delivered; go on with its successors");
+        }
         if (!any || System.nanoTime() - confirmedNanos >= CONFIRM_EACH.toNanos()) {
             confirm();
         }
         return any;
+    }
+
+    private boolean isReplaced() {
+        return publisher.typed().leader(shard).fork().isPresent();
     }
 
     private void confirm() {
@@ -159,7 +172,14 @@ public final class Subscription {
         if (Math.min(upTo, news) > confirmed || upTo - confirmed >= MOST_PASSED) {
             SlotCommand command = new SlotCommand(SlotCommand.Operation.CONFIRM, slot, new Lsn(upTo), 0);
             SameShard.require(publisher, descriptor);
-            publisher.typed().changeSlot(shard, command);
+            try {
+                publisher.typed().changeSlot(shard, command);
+            } catch (AdminException e) {
+                // Such a shard takes no confirmation, which must not keep its last entries from the subscriber.
+                if (e.kind() != AdminError.REFUSED || !isReplaced()) {
+                    throw e;
+                }
+            }
             confirmed = upTo;
             confirmedNanos = System.nanoTime();
         }

@@ -51,6 +51,9 @@ public final class LogOps {
             change("versions.defer", DeferredRaise.class, AdminOperation.Empty.class);
 
     public static final AdminOperation<Of, Slots> SLOTS = read("slots.list", Of.class, Slots.class, Access.STATUS);
+    /** Asks whether a reader has ever confirmed an entry of a slot. */
+    public static final AdminOperation<OfSlot, SlotUse> SLOT_USE =
+            read("slots.use", OfSlot.class, SlotUse.class, Access.OPERATOR);
     /** {@link SlotChange#role} opens some calls to writers. */
     public static final AdminOperation<SlotChange, Logged> CHANGE_SLOT =
             change("slots.change", SlotChange.class, Logged.class);
@@ -155,6 +158,10 @@ public final class LogOps {
     }
 
     public record Slots(List<SlotInfo> slots) {}
+
+    public record OfSlot(ShardId shard, String slot) implements ShardRequest {}
+
+    public record SlotUse(boolean confirmed) {}
 
     public record SlotChange(
             ShardId shard,

@@ -122,6 +122,21 @@ public final class LossOps {
                 nowMillis);
     }
 
+    /**
+     * Describes a gap in the target of a mirror.
+     *
+     * @param event tells this gap from the target's others
+     */
+    public static PossibleLoss ofMirror(ShardDescriptor target, String event, String message, long nowMillis) {
+        return new PossibleLoss(
+                id(target, "mirror " + target.groupId() + " " + event),
+                target.shard(),
+                Optional.empty(),
+                Optional.empty(),
+                message,
+                nowMillis);
+    }
+
     /** Describes a striped file with a stripe that its intact chunks do not determine. */
     public static PossibleLoss ofFile(ShardDescriptor shard, StripedObject file, long stripe, long nowMillis) {
         return new PossibleLoss(

@@ -236,6 +236,7 @@ public final class NodeOperations implements AdminHandler {
                 LogOps.RAISE,
                 (shard, request, timeout) -> VersionOperations.raise(shard, request, timeout, node.levelCeiling()));
         serve(LogOps.SLOTS, request -> new LogOps.Slots(SlotOperations.list(shard(request))));
+        serve(LogOps.SLOT_USE, request -> SlotOperations.use(shard(request), request.slot()));
         onShard(
                 LogOps.CHANGE_SLOT,
                 (shard, request, timeout) ->

@@ -10,6 +10,7 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveEnding;
 import io.quorate.statemachine.ship.PlaceRefusedException;
@@ -17,6 +18,7 @@ import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotCommand;
@@ -53,6 +55,16 @@ public final class SlotOperations {
                     shipped.flatMap(it -> shard.shipping().progress(it.name())).map(SlotOperations::report)));
         }
         return slots;
+    }
+
+    /** A slot's position does not tell, because a new slot starts at the end of the log. */
+    static LogOps.SlotUse use(HostedShard shard, String slot) {
+        VersionOperations.checkLeads(shard);
+        try {
+            return new LogOps.SlotUse(StandbyShippers.wasConfirmed(shard, slot));
+        } catch (ReadUnavailableException e) {
+            throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
+        }
     }
 
     private static StandbyProgress report(ShipProgress progress) {

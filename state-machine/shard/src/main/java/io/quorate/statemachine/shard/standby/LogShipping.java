@@ -70,6 +70,7 @@ public final class LogShipping implements ShardShipping {
     private final ShardSlots slots;
     private final PrimaryWatch primary;
     private final EpochFence fence;
+    private final RivalFence rivals = new RivalFence();
     private final ShardFencing fencing;
     /** Of this leader, by slot. */
     private final Map<String, Supplier<ShipProgress>> standbys = new ConcurrentHashMap<>();
@@ -215,6 +216,7 @@ public final class LogShipping implements ShardShipping {
         if (!reason.equals(Optional.of(RejectReason.OTHER_HISTORY))) { // else it is not the primary
             if (request.farewell() && !reason.equals(Optional.of(RejectReason.STALE_EPOCH))) {
                 primary.farewell(request.token());
+                rivals.release();
             } else {
                 primary.called();
             }
@@ -306,9 +308,17 @@ public final class LogShipping implements ShardShipping {
 
     /** The epochs of another log say nothing: its sender is told that it is another one, where its request is applied. */
     private Optional<Rejected> objectionOfEpoch(ShipRequest request, LogHistory sender, boolean asksOnly) {
-        return objectionTo(sender).isPresent()
-                ? Optional.empty()
-                : fence.objectionTo(request, sender, asksOnly, standing());
+        if (objectionTo(sender).isPresent()) {
+            return Optional.empty();
+        }
+        long now = System.nanoTime();
+        Optional<Rejected> objection = rivals.objectionTo(sender, now)
+                .map(why -> new Rejected(RejectReason.OTHER_HISTORY, why))
+                .or(() -> fence.objectionTo(request, sender, asksOnly, standing()));
+        if (objection.isEmpty() && request.token() != 0) { // A restore sends no token.
+            rivals.called(sender, now);
+        }
+        return objection;
     }
 
     private ShipAnswer answer(AppendOutcome outcome) {
@@ -430,6 +440,7 @@ public final class LogShipping implements ShardShipping {
 
     /** What would be logged behind it is refused before: with concern ONE it would be acknowledged, and then not applied. */
     private CompletableFuture<AppendOutcome> demote(Bytes payload, Duration timeout) {
+        rivals.release();
         primary.dismiss(); // of an earlier life, when this was a standby before
         appends.refuseAsStandby(true);
         return appends.appendInternal(LogRecord.sessionless(EntryKind.DEMOTE, payload), timeout)

@@ -1,0 +1,56 @@
+package io.quorate.cli.contract;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.CommandRun;
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+
+/** How a command with {@code --json} ended. */
+record Answer(CommandRun run) {
+    static Answer of(LocalCluster site, String line) {
+        return new Answer(site.attempt(line + " --json", progress -> {}));
+    }
+
+    boolean succeeded() {
+        return run.status() == ExitCode.OK.status();
+    }
+
+    boolean isRefused() {
+        return run.status() == ExitCode.REFUSED.status();
+    }
+
+    /** Returns the answer of a command that must have succeeded. */
+    Answer required() {
+        if (!succeeded()) {
+            throw new AssertionError("the command failed: " + run);
+        }
+        return this;
+    }
+
+    long number(String field) {
+        return json().required(field).asLong();
+    }
+
+    List<String> warnings() {
+        List<String> lines = new ArrayList<>();
+        json().path("warnings").forEach(line -> lines.add(line.asText()));
+        json().path("notCarriedOver").forEach(line -> lines.add(line.asText()));
+        return lines;
+    }
+
+    boolean warnsOf(String subject) {
+        return warnings().stream().anyMatch(line -> line.contains(subject));
+    }
+
+    private JsonNode json() {
+        try {
+            return LocalCluster.ONE_OBJECT.readTree(run.out());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

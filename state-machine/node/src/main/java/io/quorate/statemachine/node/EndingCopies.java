@@ -1,0 +1,133 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
+import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ArchiveTarget;
+import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.stripe.UserFiles;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Prepares the orderly end of a shard's standbys, readers and striped files. It lets the standbys receive what was acknowledged, and says
+ * what will be lacking. It never keeps the end from happening, and says nothing of a shard without a leader. Blocking. API: internal.
+ */
+public record EndingCopies(ClusterAdmin admin, ShardId shard) {
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
+    private static final int MAX_FILES_NAMED = 10;
+
+    /** Returns a warning if the standby or the reader of a slot will lack writes. */
+    public List<String> completeSlot(String name) {
+        return complete(slot -> slot.name().equals(name));
+    }
+
+    /** Does the same for all slots. */
+    public List<String> completeSlots() {
+        return complete(slot -> true);
+    }
+
+    /** Names the striped files that the removal of the shard destroys. They may be snapshots of other shards. */
+    public Optional<String> files() {
+        Optional<ReplicaStatus> leader = leader();
+        if (leader.isEmpty()) {
+            return Optional.empty();
+        }
+        String group = leader.get().descriptor().orElseThrow().groupId().toString();
+        List<String> names;
+        try {
+            names = UserFiles.of(admin.calls()
+                    .call(
+                            leader.get().address(),
+                            LogOps.OBJECTS,
+                            new LogOps.ObjectQuery(shard, group, Optional.empty(), true))
+                    .listing());
+        } catch (AdminException e) {
+            return Optional.of("any striped files of shard " + shard + " are lost with it: " + e.getMessage());
+        }
+        int named = Math.min(names.size(), MAX_FILES_NAMED);
+        return Optional.of("the striped files of shard " + shard + " are lost with it: "
+                        + String.join(", ", names.subList(0, named))
+                        + (named < names.size() ? " and " + (names.size() - named) + " more" : ""))
+                .filter(text -> named > 0);
+    }
+
+    private Optional<ReplicaStatus> leader() {
+        try {
+            return Optional.of(admin.calls().locateLeader(shard, List.of()));
+        } catch (AdminException noLeader) {
+            return Optional.empty();
+        }
+    }
+
+    private List<String> complete(Predicate<SlotInfo> chosen) {
+        Optional<ReplicaStatus> leader = leader();
+        if (leader.isEmpty()) {
+            return List.of();
+        }
+        Lsn end = new Lsn(leader.get().appliedLsn());
+        boolean replaced = leader.get().fork().isPresent();
+        Predicate<SlotInfo> wanted = chosen.and(slot -> slot.target().isEmpty() || !replaced && feedsStandby(slot));
+        long deadline = System.nanoTime() + MAX_WAIT.toNanos();
+        try {
+            List<SlotInfo> slots = Attempts.settled(
+                    deadline, "the standbys of shard " + shard, () -> slots(leader.get(), wanted), now -> now.stream()
+                            .noneMatch(slot -> isCatchingUp(slot, end)));
+            return slots.stream()
+                    .filter(slot -> SlotBacklog.mayHaveWrites(admin, shard, position(slot), end))
+                    .map(slot -> describe(slot, end))
+                    .toList();
+        } catch (AdminException e) {
+            return List.of(
+                    "it is not known what the standbys and readers of shard " + shard + " lack: " + e.getMessage());
+        }
+    }
+
+    private List<SlotInfo> slots(ReplicaStatus leader, Predicate<SlotInfo> wanted) {
+        return admin.calls().call(leader.address(), LogOps.SLOTS, new LogOps.Of(shard)).slots().stream()
+                .filter(wanted)
+                .toList();
+    }
+
+    private static boolean feedsStandby(SlotInfo slot) {
+        return !ArchiveTarget.isOne(slot.target()) && !ShipTarget.SPLIT_SLOTS.contains(slot.name());
+    }
+
+    /** A sender that has only begun reports that it is not connected yet, but no failure. */
+    private static boolean isCatchingUp(SlotInfo slot, Lsn end) {
+        boolean fails = slot.standby()
+                .filter(progress ->
+                        progress.failures() > 0 && progress.problem().isPresent())
+                .isPresent();
+        return !slot.target().isEmpty()
+                && slot.isActive()
+                && !fails
+                && position(slot).compareTo(end) < 0;
+    }
+
+    /** A standby's slot starts at the end of the log, so only the standby's answer to this leader proves what it has. */
+    private static Lsn position(SlotInfo slot) {
+        return new Lsn(
+                slot.target().isEmpty()
+                        ? slot.confirmed()
+                        : slot.standby().map(StandbyProgress::applied).orElse(0L));
+    }
+
+    private String describe(SlotInfo slot, Lsn end) {
+        String rest = "writes of shard " + shard + ", which ends with entry " + end;
+        if (slot.target().isEmpty()) {
+            return "the reader of slot '" + slot.name() + "' has confirmed only entry " + slot.confirmed()
+                    + ", and may lack later " + rest;
+        }
+        return position(slot).equals(Lsn.ZERO)
+                ? "standby '" + slot.name() + "' does not say how far it is, and may lack " + rest
+                : "standby '" + slot.name() + "' has only entry " + position(slot) + ", and lacks later " + rest;
+    }
+}
