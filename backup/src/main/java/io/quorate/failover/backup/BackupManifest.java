@@ -101,6 +101,20 @@ record BackupManifest(
             return new SavedShard(descriptor, standby, state, List.of(), tiering, slots, protection);
         }
 
+        /** Returns a copy under another name. It takes writes even if this shard did not. */
+        SavedShard copiedAs(ShardId other) {
+            ShardDescriptor renamed = new ShardDescriptor(
+                    descriptor.cluster(),
+                    other,
+                    descriptor.generation(),
+                    descriptor.application(),
+                    descriptor.applyVersion(),
+                    descriptor.standby(),
+                    descriptor.peers(),
+                    descriptor.consensus());
+            return new SavedShard(renamed, false, state, files, tiering, slots, protection);
+        }
+
         SavedShard withStandby(boolean value) {
             return new SavedShard(descriptor, value, state, files, tiering, slots, protection);
         }

@@ -40,14 +40,16 @@ final class BackupRestore {
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final StoredBackup backup;
-    private final RestoreOptions scope;
+    private final RestoreOptions options;
+    private final RestoreScope scope;
     private final BackupReport report;
 
-    BackupRestore(ClusterAdmin admin, StoredBackup backup, RestoreOptions scope, BackupReport report) {
+    BackupRestore(ClusterAdmin admin, StoredBackup backup, RestoreOptions options, BackupReport report) {
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
-        this.scope = scope;
+        this.options = options;
+        this.scope = RestoreScope.of(backup, options);
         this.report = report;
     }
 
@@ -56,7 +58,7 @@ final class BackupRestore {
      * outlasts a failure after the first change, because the restore must then be repeated.
      */
     List<Step> plan() {
-        List<SavedShard> chosen = chosen(backup, scope.shards());
+        List<SavedShard> chosen = scope.shards();
         if (admin.cluster().isEmpty()) {
             calls.nodes(calls.deadline()); // The first answer names the cluster.
         }
@@ -94,7 +96,7 @@ final class BackupRestore {
     }
 
     private List<Step> stepsFor(List<SavedShard> chosen, Runnable giveUp) {
-        UUID id = backup.manifest().id();
+        UUID id = scope.markId();
         List<Mark> allMarks =
                 calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks();
         Map<ShardId, Mark> marks = allMarks.stream()
@@ -105,19 +107,17 @@ final class BackupRestore {
         checkNoOtherRestore(chosen, allMarks, existing);
         RestoreTarget target = new RestoreTarget(calls.nodes(calls.deadline()));
         ClusterSettings settings = new ClusterSettings(admin, backup.manifest(), report);
-        boolean withSettings = scope.shards().isEmpty() && !marks.containsKey(ShardId.METADATA);
+        boolean withSettings = scope.isWhole() && !marks.containsKey(ShardId.METADATA);
         if (withSettings && marks.keySet().stream().noneMatch(existing::containsKey)) {
             settings.checkRoutes(existing.keySet());
         }
         List<RestoredShard> shards = new ArrayList<>();
         for (SavedShard saved : chosen) {
-            RestoredProtection protection =
-                    new RestoredProtection(admin, saved, report, replacesOriginal(chosen), scope.independent());
-            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report, protection);
+            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report, scope);
             if (shard.plan(
                     Optional.ofNullable(existing.get(saved.name())),
                     Optional.ofNullable(marks.get(saved.name())),
-                    scope.files())) {
+                    options.files())) {
                 shards.add(shard);
             }
         }
@@ -128,13 +128,13 @@ final class BackupRestore {
                 .anyMatch(shard -> !existing.containsKey(shard.saved().name()))) {
             steps.add(() -> target.nodes().forEach(this::checkNode)); // Placement could choose any of them.
         }
+        // From this mark on, the status reports the restore.
+        shards.stream().findFirst().ifPresent(first -> steps.add(first::announce));
         if (withSettings) {
             steps.add(() -> settings.restoreZones(target.nodes()));
         }
         steps.add(() -> restoreLineage(existing.keySet()));
-        steps.add(() -> settings.noteSchedule(
-                backup.place().toString(),
-                chosen.size() == backup.manifest().shards().size() && !scope.independent()));
+        steps.add(() -> settings.noteSchedule(backup.place().toString(), !scope.isCopy()));
         steps.addAll(stateSteps(shards));
         if (withSettings) {
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
@@ -144,7 +144,10 @@ final class BackupRestore {
         }
         for (RestoredShard shard : shards) {
             steps.add(shard::configure);
-            steps.add(() -> shard.finish(scope.files()));
+            steps.add(() -> shard.finish(options.files()));
+        }
+        if (!scope.isWhole()) {
+            steps.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
         }
         if (!backup.manifest().cluster().equals(admin.cluster().orElseThrow())) {
             steps.add(this::warnOfOriginal);
@@ -169,18 +172,11 @@ final class BackupRestore {
                 }));
     }
 
-    /** Some shards of another cluster, or an independent copy, are taken for a test, which needs no protection. */
-    private boolean replacesOriginal(List<SavedShard> chosen) {
-        return !scope.independent()
-                && (chosen.size() == backup.manifest().shards().size()
-                        || backup.manifest().cluster().equals(admin.cluster().orElseThrow()));
-    }
-
     /** A repetition without a number takes the newest backup, which need not be the one that the restore began with. */
     private void checkNoOtherRestore(List<SavedShard> chosen, List<Mark> marks, Map<ShardId, ShardRecord> existing) {
         for (Mark mark : marks) {
             boolean isUnfinished = mark.stage() != Stage.FINISHED
-                    && !mark.backup().equals(backup.manifest().id())
+                    && !mark.backup().equals(scope.markId())
                     && chosen.stream().anyMatch(shard -> shard.name().equals(mark.shard()))
                     && Optional.ofNullable(existing.get(mark.shard()))
                             .filter(record -> record.descriptor().chunkGroupId().equals(mark.group()))
@@ -188,8 +184,9 @@ final class BackupRestore {
             if (isUnfinished) {
                 throw new AdminException(
                         AdminError.EXISTS,
-                        "shard " + mark.shard() + " exists, and its restore from another backup than " + backup.number()
-                                + " is unfinished; repeat that with --number. 'quorate backup list' shows its backup as in use");
+                        "shard " + mark.shard() + " exists, and its restore from another source than backup "
+                                + backup.number()
+                                + " is unfinished; 'quorate status' shows how to finish or abort that");
             }
         }
     }
@@ -201,34 +198,17 @@ final class BackupRestore {
 
     /** Returns the outcome, which includes the shards that an earlier run has restored. */
     BackupResult result() {
-        return report.result(backup, chosen(backup, scope.shards()));
-    }
-
-    /** @param wanted empty for all */
-    static List<SavedShard> chosen(StoredBackup backup, List<ShardId> wanted) {
-        List<SavedShard> all = backup.manifest().shards();
-        List<ShardId> names = all.stream().map(SavedShard::name).toList();
-        for (ShardId shard : wanted) {
-            if (!names.contains(shard)) {
-                throw new BackupException(
-                        BackupException.Reason.NOT_FOUND,
-                        "the backup has no shard " + shard + ", only " + names
-                                + "; 'quorate backup list' shows the earlier backups");
-            }
-        }
-        return all.stream()
-                .filter(shard -> wanted.isEmpty() || wanted.contains(shard.name()))
-                .toList();
+        return report.result(backup, scope.shards());
     }
 
     /** This precedes the shards, which ask their standbys and successors before they take writes. */
     private void restoreLineage(Set<ShardId> existing) {
         List<SavedFamily> families = backup.manifest().lineage().stream()
                 .filter(saved -> !existing.contains(saved.key().shard()))
-                .filter(saved -> scope.shards().isEmpty()
-                        || scope.shards().contains(saved.key().shard()))
+                .filter(saved ->
+                        scope.isWhole() || options.shards().contains(saved.key().shard()))
                 .toList();
-        if (scope.independent() || families.isEmpty()) {
+        if (scope.isCopy() || families.isEmpty()) {
             return;
         }
         try {
@@ -249,7 +229,7 @@ final class BackupRestore {
             backup.verify(
                     shards.stream()
                             .map(RestoredShard::saved)
-                            .map(shard -> scope.files() ? shard : shard.withoutFiles())
+                            .map(shard -> options.files() ? shard : shard.withoutFiles())
                             .toList(),
                     report);
         } catch (IOException e) {
@@ -302,8 +282,8 @@ final class BackupRestore {
         shards.stream()
                 .sorted(Comparator.comparing(
                         shard -> shard.saved().descriptor().consensus().isMultiMaster()))
-                .forEach(shard -> steps.add(() -> shard.load(scope.nodesMayRead())));
-        shards.forEach(shard -> steps.add(() -> shard.open(scope.files())));
+                .forEach(shard -> steps.add(() -> shard.load(options.nodesMayRead())));
+        shards.forEach(shard -> steps.add(() -> shard.open(options.files())));
         return steps;
     }
 }

@@ -124,8 +124,8 @@ public final class Backups {
 
     static BackupResult restore(ClusterAdmin admin, StoredBackup backup, RestoreOptions options, BackupReport report) {
         BackupRestore restore = new BackupRestore(admin, backup, options, report);
-        RestoreAbort abort =
-                new RestoreAbort(NodeModules.calls(admin), backup.manifest().id(), options.shards());
+        RestoreAbort abort = new RestoreAbort(
+                NodeModules.calls(admin), RestoreScope.of(backup, options).markId(), options.shards());
         LocalRun.run(new RestoreProcedure(() -> restore, abort, () -> {}, Backups::take), line -> {});
         return restore.result();
     }

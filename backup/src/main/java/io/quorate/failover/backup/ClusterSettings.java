@@ -65,6 +65,30 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
     }
 
     /**
+     * Says which settings a restore of some shards has left out.
+     *
+     * @param routes those of the backup that lead to the restored shards
+     */
+    void reportOmitted(List<String> routes, boolean replacesOriginal) {
+        Map<String, Route> present = routes().routes();
+        for (String name : routes) {
+            if (!manifest.routes().get(name).equals(present.get(name))) {
+                report.warn("route " + name + " led to "
+                        + manifest.routes().get(name).shards()
+                        + ", and --only restores no route; set it with 'quorate topology apply'");
+            }
+        }
+        boolean hadSettings = !manifest.zones().isEmpty()
+                || manifest.failover()
+                        .filter(policy -> !policy.equals(StoredPolicy.DEFAULT))
+                        .isPresent();
+        if (replacesOriginal && hadSettings && !admin.cluster().equals(Optional.of(manifest.cluster()))) {
+            report.warn("--only restores neither the zones nor the failover policy; a restore without it adds them,"
+                    + " with the routes and the other shards");
+        }
+    }
+
+    /**
      * A schedule is not restored into another cluster, because its place belongs to the original, which may still run.
      *
      * @param replacesOriginal whether the status reports the missing schedule until the operator sets or removes one

@@ -56,7 +56,7 @@ public final class PlaceOps {
             return new Found(
                     backup.number(),
                     backup.manifest().id(),
-                    BackupRestore.chosen(backup, wanted).stream()
+                    RestoreScope.of(backup, new RestoreOptions(wanted, true, false, false)).shards().stream()
                             .map(BackupManifest.SavedShard::name)
                             .toList());
         }

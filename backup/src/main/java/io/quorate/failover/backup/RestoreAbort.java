@@ -10,9 +10,11 @@ import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.topology.ShardId;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 
@@ -26,6 +28,8 @@ final class RestoreAbort {
     private final ClusterCalls calls;
     private final UUID backup;
     private final List<ShardId> chosen;
+    /** The mark of a removed shard stays, so each is withdrawn only once. */
+    private final Set<Mark> withdrawn = new HashSet<>();
 
     /** The shards of a restore, as the metadata has them now. */
     record Survey(List<ShardId> chosen, Map<ShardId, Mark> marks, Map<ShardId, ShardRecord> records) {
@@ -44,6 +48,13 @@ final class RestoreAbort {
                 }
             }
             return new Survey(chosen, marks, records);
+        }
+
+        /** Returns the marks that have announced a shard which was not created. */
+        List<Mark> unused() {
+            return marks.values().stream()
+                    .filter(mark -> mark.pending().isPresent() && !records.containsKey(mark.shard()))
+                    .toList();
         }
 
         List<ShardId> created() {
@@ -75,6 +86,15 @@ final class RestoreAbort {
             return new NextStep.Act<>(
                     "removing shard " + unloaded.get().shard(),
                     () -> calls.onMetadata(BackupOps.DISCARD, unloaded.get()));
+        }
+        Optional<Mark> unused = survey.unused().stream()
+                .filter(mark -> !withdrawn.contains(mark))
+                .findFirst();
+        if (unused.isPresent()) {
+            return new NextStep.Act<>("", () -> {
+                calls.onMetadata(BackupOps.DISCARD, unused.get());
+                withdrawn.add(unused.get());
+            });
         }
         return new NextStep.Undone<>(
                 survey.created().isEmpty()

@@ -30,8 +30,9 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
      * What to restore. The backup is chosen once, so that a successor does not take a newer one.
      *
      * @param backup the id of its manifest, by which each runner knows that it reads what the caller has named
-     * @param shards all that are restored
+     * @param shards all that are restored, under the names that they get
      * @param whole whether they are all of the backup, and come with the cluster's routes, zones and failover policy
+     * @param copied the name in the backup of a shard that gets another one; release 0.5 ignores it, and then finds no such shard
      */
     public record Arguments(
             String place,
@@ -40,9 +41,32 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
             List<ShardId> shards,
             boolean whole,
             boolean files,
-            boolean independent) {
+            boolean independent,
+            Optional<ShardId> copied) {
         public Arguments {
             shards = List.copyOf(shards);
+        }
+
+        @SuppressWarnings("checkstyle:ParameterNumber")
+        public Arguments(
+                String place,
+                int number,
+                UUID backup,
+                List<ShardId> shards,
+                boolean whole,
+                boolean files,
+                boolean independent) {
+            this(place, number, backup, shards, whole, files, independent, Optional.empty());
+        }
+
+        private RestoreOptions options() {
+            return copied.map(shard -> new RestoreOptions(
+                            List.of(shard),
+                            files,
+                            true,
+                            independent,
+                            shards.stream().findFirst()))
+                    .orElseGet(() -> new RestoreOptions(whole ? List.of() : shards, files, true, independent));
         }
 
         static Arguments of(String place, PlaceOps.Found found, RestoreOptions options) {
@@ -50,14 +74,15 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
                     place,
                     found.number(),
                     found.id(),
-                    found.shards(),
+                    options.name().map(List::of).orElse(found.shards()),
                     options.shards().isEmpty(),
                     options.files(),
-                    options.independent());
+                    options.independent(),
+                    options.name().map(any -> found.shards().get(0)));
         }
 
         private Arguments at(String other) {
-            return new Arguments(other, number, backup, shards, whole, files, independent);
+            return new Arguments(other, number, backup, shards, whole, files, independent, copied);
         }
 
         private StoredBackup open(BackupPlace opened) throws IOException {
@@ -107,7 +132,10 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
     public Procedure<Result> open(Arguments arguments, Submission request, Connections connections) {
         return new RestoreProcedure(
                 () -> restore(arguments, connections),
-                new RestoreAbort(NodeModules.calls(connections.here()), arguments.backup(), arguments.shards()),
+                new RestoreAbort(
+                        NodeModules.calls(connections.here()),
+                        RestoreScope.markId(arguments.backup(), arguments.copied()),
+                        arguments.shards()),
                 () -> release(arguments, connections),
                 step -> BackupSteps.run(step, BackupRestore::unfinished));
     }
@@ -134,8 +162,6 @@ public final class RestoreKind implements ProcedureKind<RestoreKind.Arguments> {
         BackupReport report = PlaceService.silent().recordedBy(connections::progress);
         report.keepIn(connections.memo());
         StoredBackup backup = NodePlaces.of(connections).use(arguments.place(), report, arguments::open);
-        RestoreOptions options = new RestoreOptions(
-                arguments.whole() ? List.of() : arguments.shards(), arguments.files(), true, arguments.independent());
-        return new BackupRestore(connections.here(), backup, options, report);
+        return new BackupRestore(connections.here(), backup, arguments.options(), report);
     }
 }

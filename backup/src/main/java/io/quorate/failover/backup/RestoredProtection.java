@@ -19,11 +19,9 @@ import java.util.Optional;
 /**
  * Makes the status report what a restored shard lacks of its original. The lineage does that for standbys. Each step may be repeated.
  *
- * @param replacesOriginal false for a copy that is made for a test, of which only the restore's warnings tell
- * @param independent whether the operator has asked for a copy that has no tie to its original
+ * <p>Of what a {@linkplain RestoreScope#isCopy copy} lacks, only the restore's warnings tell.
  */
-record RestoredProtection(
-        ClusterAdmin admin, SavedShard saved, BackupReport report, boolean replacesOriginal, boolean independent) {
+record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport report, RestoreScope scope) {
     private Protection original() {
         return saved.protection().orElse(Protection.NONE);
     }
@@ -32,7 +30,7 @@ record RestoredProtection(
     void carryLosses(ClusterId origin) {
         for (PossibleLoss loss : original().losses()) {
             report.warn("shard " + saved.name() + " may have lost data before the backup: " + loss.message());
-            if (replacesOriginal && !admin.cluster().equals(Optional.of(origin))) {
+            if (!scope.isCopy() && !admin.cluster().equals(Optional.of(origin))) {
                 tellLosses(
                         NodeModules.calls(admin),
                         LossOps.RECORD,
@@ -50,12 +48,14 @@ record RestoredProtection(
     /** Keeps a promotion or a split of an independent copy from stopping its original. With a family, the original has been asked already. */
     void separateFrom(BackupManifest backup) {
         ClusterId origin = backup.cluster();
+        boolean independent = scope.isCopy();
         boolean hasFamily = backup.lineage().stream()
                 .anyMatch(family -> family.key().shard().equals(saved.name()) && family.role() != ShardRole.NONE);
         if (!independent && hasFamily
                 || saved.state().isEmpty()
                 || saved.descriptor().consensus().isMultiMaster()
-                || admin.cluster().equals(Optional.of(origin))) {
+                || admin.cluster().equals(Optional.of(origin))
+                        && scope.options().name().isEmpty()) {
             return;
         }
         ClusterCalls calls = NodeModules.calls(admin);
@@ -74,7 +74,7 @@ record RestoredProtection(
     }
 
     void reportArchives() {
-        if (replacesOriginal && !saved.standby() && !original().archives().isEmpty()) {
+        if (!scope.isCopy() && !saved.standby() && !original().archives().isEmpty()) {
             String places = String.join(", ", original().archives());
             new ProtectionLapses.EndedArchive(saved.name().value(), places, true).send(NodeModules.calls(admin));
         }

@@ -49,6 +49,7 @@ final class RestoredShard {
     private final ShardId name;
     private final RestoreTarget target;
     private final BackupReport report;
+    private final RestoreScope scope;
     private final RestoredProtection protection;
 
     // The first step sets these.
@@ -62,8 +63,9 @@ final class RestoredShard {
             SavedShard saved,
             RestoreTarget target,
             BackupReport report,
-            RestoredProtection protection) {
-        this.protection = protection;
+            RestoreScope scope) {
+        this.scope = scope;
+        this.protection = new RestoredProtection(admin, saved, report, scope);
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;
@@ -86,7 +88,7 @@ final class RestoredShard {
     boolean plan(Optional<ShardRecord> existing, Optional<Mark> earlier, boolean files) {
         if (existing.isPresent()) {
             record = existing.get();
-            mark = earlier.filter(this::isOfRecord).orElseThrow(this::exists);
+            mark = continued(earlier.filter(this::isOfRecord).orElseThrow(this::exists));
             request = target.request(saved, record.descriptor().consensus());
         } else if (!planCreation(earlier.isPresent())) {
             return false;
@@ -118,11 +120,45 @@ final class RestoredShard {
                         || record.firstState().isPresent() == saved.state().isPresent());
     }
 
+    private Mark continued(Mark own) {
+        return own.continuedBy(scope.command(), record.descriptor().generation());
+    }
+
+    /** It advises a removal only where the restore can then take the shard's place. */
     private AdminException exists() {
+        if (record.split()) {
+            return split();
+        }
+        String refusal = "shard " + name + " exists, and a restore overwrites nothing; ";
+        if (scope.options().name().isPresent()) {
+            return new AdminException(AdminError.EXISTS, refusal + "choose another name with --as");
+        }
         return new AdminException(
                 AdminError.EXISTS,
-                "shard " + name + " exists, and a restore overwrites nothing; choose other shards with --only,"
-                        + " or remove it if you do not need its data");
+                refusal
+                        + (!saved.standby() && isStandbyNow()
+                                ? "it is a standby now, so restore it in the cluster of its primary, or " + asCopy()
+                                : "choose other shards with --only, " + asCopy()
+                                        + ", or remove it if you do not need its data"));
+    }
+
+    private boolean isStandbyNow() {
+        try {
+            return calls.locateLeader(record.descriptor()).isStandby();
+        } catch (AdminException noLeader) {
+            return false; // The refusal must not wait for a shard that is down.
+        }
+    }
+
+    private AdminException split() {
+        return new AdminException(
+                AdminError.SPLIT,
+                "shard " + name + " was split, so its name cannot be used again, even after a removal; "
+                        + (scope.options().name().isPresent() ? "choose another name with --as" : asCopy()));
+    }
+
+    private String asCopy() {
+        return "restore it under another name with --only " + name + " --as NAME";
     }
 
     private boolean planCreation(boolean restoredEarlier) {
@@ -133,6 +169,9 @@ final class RestoredShard {
             if (e.kind() == AdminError.SPLIT && restoredEarlier) {
                 report.warn("shard " + name + " is left out, because it was split after its restore");
                 return false;
+            }
+            if (e.kind() == AdminError.SPLIT) {
+                throw split();
             }
             Map<String, String> options = new TreeMap<>(engine.options());
             if (e.kind() != AdminError.REFUSED || options.remove(Consensus.CODING) == null) {
@@ -146,17 +185,17 @@ final class RestoredShard {
             report.warn(
                     "shard " + name + " gets " + record.descriptor().peers().size() + " of its " + voters + " voters");
         }
-        mark = new Mark(name, backup.manifest().id(), record.descriptor().chunkGroupId(), Stage.PLANNED, 0);
+        mark = continued(new Mark(name, scope.markId(), record.descriptor().chunkGroupId(), Stage.PLANNED, 0));
         return true;
     }
 
     private void planWith(Consensus engine) {
         request = target.request(saved, engine);
         ShardOps.Created dryRun = calls.onMetadata(ShardOps.CREATE, request.on(request.nodes(), true));
+        record = dryRun.record();
         if (!dryRun.planned()) {
             throw exists();
         }
-        record = dryRun.record();
         new EngineChecks(calls).checkMembers(record.descriptor(), calls.deadline());
     }
 
@@ -170,6 +209,12 @@ final class RestoredShard {
             calls.onMetadata(BackupOps.MARK, next); // The metadata leader runs release 0.3.
         }
         mark = next;
+    }
+
+    void announce() {
+        if (mark.stage() == Stage.PLANNED) {
+            store(mark);
+        }
     }
 
     /** The mark comes first, so that a repeated restore recognizes the shard. */
@@ -242,8 +287,8 @@ final class RestoredShard {
                         name,
                         Optional.empty(),
                         Optional.empty(),
-                        "its restore has not written all striped files yet; if that has stopped, run 'quorate backup restore "
-                                + backup.place() + " --number " + backup.number() + "' again",
+                        "its restore has not written all striped files yet; if that has stopped, run 'quorate "
+                                + String.join(" ", scope.command()) + "' again",
                         System.currentTimeMillis()));
     }
 

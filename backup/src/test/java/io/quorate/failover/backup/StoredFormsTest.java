@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -115,6 +116,21 @@ class StoredFormsTest {
                 {"backup":{"number":3,"cluster":"00000000-0000-0001-0000-000000000002","started":"1970-01-01T00:00:00.007Z",
                 "scheduled":false,"shards":[{"shard":"orders","consensus":"raft","bytes":380,"files":1,"archive":"/b/state"}],
                 "gaps":["a"]},"warnings":["a"],"partial":true}""");
+    }
+
+    @Test
+    void anUnfinishedRestoreUnderAnotherNameStays() throws IOException {
+        Mark mark = new Mark(ORDERS, ID, new UUID(3, 4), Stage.PLANNED, 0);
+        assertStoredAs(mark.continuedBy(List.of("backup", "restore"), Generation.FIRST), """
+                {"shard":"orders","backup":"00000000-0000-0001-0000-000000000002",
+                "group":"00000000-0000-0003-0000-000000000004","stage":"PLANNED","files":0,
+                "pending":{"generation":1,"command":["backup","restore"]}}""");
+        assertStoredAs(
+                new RestoreKind.Arguments(
+                        "/b", 3, ID, List.of(new ShardId("x")), false, true, false, Optional.of(ORDERS)),
+                """
+                {"place":"/b","number":3,"backup":"00000000-0000-0001-0000-000000000002","shards":["x"],
+                "whole":false,"files":true,"independent":false,"copied":"orders"}""");
     }
 
     @Test

@@ -143,6 +143,7 @@ class BackupOperationsTest {
             completeARestoreOfRelease03(cluster, admin);
             leaveOtherPlacesAndKeysToTheCaller(cluster, OperationsAdmin.of(admin));
             abortARestore(cluster, admin);
+            giveUpARestoreAndRestoreACopy(cluster, admin);
         }
     }
 
@@ -163,6 +164,11 @@ class BackupOperationsTest {
                 .filter(mark -> mark.shard().value().equals("orders"))
                 .findAny()
                 .orElseThrow();
+        assertThat(cluster.expect(ExitCode.PARTLY, "status").out())
+                .contains("restore of shards carts, orders has not finished", "backup restore " + place + " --number 1")
+                .doesNotContain("shards remove");
+        calls.onMetadata(
+                BackupOps.MARK, new Mark(planned.shard(), planned.backup(), planned.group(), planned.stage(), 0));
         assertThat(new MetadataShard(cluster.replicas("meta").get(0))
                         .get("restore/orders")
                         .orElseThrow())
@@ -247,5 +253,25 @@ class BackupOperationsTest {
         cluster.run(restore);
         assertThat(Stream.of("a", "b", "c").map(shard -> cluster.run("kv get " + shard + " k")))
                 .containsExactly("newer", "saved", "saved");
+    }
+
+    private void giveUpARestoreAndRestoreACopy(BackupCluster cluster, ClusterAdmin admin) {
+        Path place = directory.resolve("allowed/new");
+        List<ShardId> shards = Stream.of("b", "c").map(ShardId::new).toList();
+        shards.forEach(admin::removeShard);
+        restoreUntil("loading shard c", admin, place, new RestoreOptions(shards, true, true, false));
+        assertThat(cluster.run("restore c --abort")).contains("removed [c]", "kept [b]");
+
+        assertThat(cluster.expect(ExitCode.REFUSED, "backup restore --only a --as b " + place)
+                        .err())
+                .contains("choose another name");
+        cluster.run("backup restore --only a --as a-before " + place);
+        cluster.run("backup restore --only carts --as carts-before " + place);
+        cluster.run("kv put a-before other written");
+        cluster.run("kv put carts-before other written");
+        cluster.run("kv put a other original");
+        assertThat(Stream.of("a-before k", "a k", "carts-before visits").map(key -> cluster.run("kv get " + key)))
+                .containsExactly("saved", "newer", "5");
+        assertThat(cluster.attempt("status --json", line -> {}).out()).doesNotContain("restore_unfinished");
     }
 }

@@ -246,6 +246,8 @@ class OperationsTest {
                     .onMetadata(OperationOps.CLAIM, request.get())
                     .id();
             await().atMost(TIMEOUT).until(() -> run("operations list").contains("waiting for its caller"));
+            assertThat(CommandRun.of(("status" + connection).split(" +")).out())
+                    .contains(left, "its command has stopped", "standby switchover orders " + nowhere + " --abort");
             assertThat(expect(ExitCode.REFUSED, "shards split orders --into orders,spare --at m --yes"))
                     .doesNotContain(left);
             assertThat(operations.get(left).problem().orElseThrow().message()).contains("its caller stopped");

@@ -66,10 +66,10 @@ public interface ProcedureKind<A extends Record> {
     }
 
     /**
-     * Returns the command that undoes the operation where its caller runs it. Without one, an abort only stops the caller and ends the
+     * Returns the arguments after {@code quorate} that undo the operation where its caller runs it. Without one, an abort only stops the caller and ends the
      * record.
      */
-    default Optional<String> abortCommand(A arguments) {
+    default Optional<List<String>> abortCommand(A arguments) {
         return Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package io.quorate.failover.procedure;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.Credential;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
@@ -15,9 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.function.UnaryOperator;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Serves {@link OperationOps}, and runs the stored operations while its node leads the metadata. Thread-safe. */
 public final class ProcedureModule implements NodeModule {
+    private static final Logger log = LoggerFactory.getLogger(ProcedureModule.class);
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(3);
 
     private record Serving(ModuleContext node, StoredIntents intents) {}
@@ -51,8 +55,8 @@ public final class ProcedureModule implements NodeModule {
                 request -> new OperationOps.Operations(
                         intents.all().stream().map(callers::statusOf).toList()));
         node.addFindingsToStatus(() -> intents.runningHere().stream()
-                .filter(intent -> !intent.needsCaller())
-                .map(intent -> finding(intent.status()))
+                .filter(intent -> !intent.needsCaller() || callers.isGone(intent))
+                .map(intent -> intent.needsCaller() ? findingOfGoneCaller(intent) : finding(intent.status()))
                 .toList());
     }
 
@@ -183,12 +187,12 @@ public final class ProcedureModule implements NodeModule {
 
     private static <A extends Record> OperationStatus stopCaller(
             StoredIntents intents, Intent intent, ProcedureKind<A> kind) {
-        kind.abortCommand(AdminJson.read(intent.request().arguments(), kind.arguments()))
-                .ifPresent(command -> {
-                    throw new AdminException(
-                            AdminError.REFUSED,
-                            "only its caller can undo operation " + intent.id() + "; run '" + command + "'");
-                });
+        abortCommand(intent, kind).ifPresent(command -> {
+            throw new AdminException(
+                    AdminError.REFUSED,
+                    "only its caller can undo operation " + intent.id() + "; run 'quorate " + String.join(" ", command)
+                            + "'");
+        });
         OperationStatus.Result stopped = OperationStatus.Result.of(
                 "the " + kind.name() + " of " + intent.status().subject() + " is stopped, and what it has done stays");
         return intents.update(
@@ -197,6 +201,30 @@ public final class ProcedureModule implements NodeModule {
                                 ? it.ended(OperationStatus.State.ABORTED, stopped, System.currentTimeMillis())
                                 : it)
                 .status();
+    }
+
+    private static <A extends Record> Optional<List<String>> abortCommand(Intent intent, ProcedureKind<A> kind) {
+        return kind.abortCommand(AdminJson.read(intent.request().arguments(), kind.arguments()));
+    }
+
+    /** It names no shard, because the judge would then hide the finding of an unfinished split or switchover, which knows more. */
+    private static ClusterFinding findingOfGoneCaller(Intent intent) {
+        OperationStatus status = intent.status();
+        List<String> abort = List.of("operations", "abort", status.id());
+        try {
+            abort = abortCommand(intent, kind(status.kind())).orElse(abort);
+        } catch (AdminException unknownKind) {
+            log.debug("operation {} is of a kind that this node lacks", status.id(), unknownKind);
+        }
+        return new ClusterFinding(
+                ClusterFinding.Code.OPERATION_RUNNING,
+                "",
+                "",
+                "the " + status.kind() + " of " + status.subject() + " (operation " + status.id()
+                        + ") is unfinished, and its command has stopped",
+                List.of(
+                        NextAction.inspect("Repeat its command, with the same options."),
+                        NextAction.run(abort.toArray(String[]::new)).explained("If you no longer need it, abort it.")));
     }
 
     private static ClusterFinding finding(OperationStatus status) {

@@ -104,7 +104,8 @@ final class BackupApi {
 
     record NewBackup(String place) {}
 
-    record NewRestore(String place, Integer number, List<String> only, boolean withoutFiles, boolean independent) {
+    record NewRestore(
+            String place, Integer number, List<String> only, boolean withoutFiles, boolean independent, String as) {
         RestoreOptions options() {
             if (number != null && number < 1) {
                 throw new IllegalArgumentException("number must be at least 1, not " + number);
@@ -116,7 +117,8 @@ final class BackupApi {
                     only == null ? List.of() : only.stream().map(ShardId::new).toList(),
                     !withoutFiles,
                     true,
-                    independent);
+                    independent,
+                    Optional.ofNullable(as).map(ShardId::new));
         }
     }
 

@@ -53,7 +53,13 @@ final class BackupActions {
                             && shard.primary == world.main
                             && StandbyActions.isWhole(world.remote)
                             && world.remote.placement(shard.name).isEmpty(),
-                    BackupActions::drill));
+                    BackupActions::drill),
+            StandbyActions.onShard(
+                    "restore-beside",
+                    Feature.BACKUP,
+                    4,
+                    (world, shard) -> shard.backup.isPresent() && world.main.isWhole(),
+                    (world, shard) -> tryCopy(world, world.main, shard, shard + "-copy", "--as " + shard + "-copy")));
 
     private BackupActions() {}
 
@@ -124,18 +130,23 @@ final class BackupActions {
         if (!world.remote.exists()) {
             world.init(world.remote, 1, 1);
         }
+        tryCopy(world, world.remote, shard, shard.name, "--independent");
+    }
+
+    /** Restores a copy, looks for the backup's keys in it, and removes it. */
+    private static void tryCopy(World world, Site site, Shard shard, String name, String option) {
         Backup backup = shard.backup.orElseThrow();
-        String command = "backup restore " + backup.place() + " --only " + shard + " --independent --without-files";
+        String command = "backup restore " + backup.place() + " --only " + shard + " " + option + " --without-files";
         RuleViolation.check(
-                Waiting.until(Waiting.LIMIT, () -> isDone(world.run(world.remote, command))),
+                Waiting.until(Waiting.LIMIT, () -> isDone(world.run(site, command))),
                 Rule.THERE_IS_A_WAY_ON,
-                () -> "the backup of " + shard + " cannot be restored in another cluster");
+                () -> "the backup of " + shard + " cannot be restored with " + option);
         Set<String> missing = new HashSet<>(backup.keys());
         missing.removeAll(world.fileNames);
-        missing.removeAll(LossChecks.scan(world.remote, shard.name, shard.application));
+        missing.removeAll(LossChecks.scan(site, name, shard.application));
         RuleViolation.check(missing.isEmpty(), Rule.NO_SILENT_LOSS, () -> "the copy of " + shard + " lacks " + missing);
         RuleViolation.check(
-                Waiting.until(Waiting.LIMIT, () -> world.run(world.remote, "shards remove %s --yes", shard)
+                Waiting.until(Waiting.LIMIT, () -> world.run(site, "shards remove %s --yes", name)
                         .ok()),
                 Rule.THERE_IS_A_WAY_ON,
                 () -> "the copy of " + shard + " cannot be removed");

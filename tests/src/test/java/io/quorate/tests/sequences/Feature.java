@@ -42,7 +42,11 @@ enum Feature {
             "standby / lose-primary? replace? start-all? rejoin?"),
     ARBITER(60, "standby? arbiter /", "standby? arbiter / promote? rejoin?", "standby? arbiter / switchover?"),
     ARCHIVE(25, "archive / restore?"),
-    BACKUP(25, "backup / restore-backup?", "backup / drill? restore-backup?", "schedule-backups / restore-backup?"),
+    BACKUP(
+            25,
+            "backup / restore-backup?",
+            "backup / drill? restore-beside? restore-backup?",
+            "schedule-backups / restore-backup?"),
     STRIPES(20, "put-file /", "put-file / rot-chunk?"),
     SLOTS(15, "slot /"),
     /** Its setup is the first step, which forms the cluster. */

@@ -150,7 +150,7 @@ class SequenceScenariosTest {
 
     @Test
     void aDrillAndATrimLeaveTheirShardsWhole() {
-        check("drill", "init 3 3; create s raft a1,a2,a3; backup; drill s; trim s; split s; trim sa");
+        check("drill", "init 3 3; create s raft a1,a2,a3; backup; drill s; restore-beside s; trim s; split s; trim sa");
     }
 
     @Test

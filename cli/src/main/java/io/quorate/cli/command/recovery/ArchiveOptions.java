@@ -12,6 +12,8 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -41,6 +43,18 @@ final class ArchiveOptions {
             converter = Converters.Text.class,
             description = "Region of that server. Default: AWS_REGION or that of the AWS profile, else us-east-1.")
     private String s3Region;
+
+    /** Returns the options that a later command needs to read the same place. The operator has to name the key again. */
+    List<String> toRepeat() {
+        List<String> words = new ArrayList<>(key == null ? List.of() : List.of("--key", "{key}"));
+        if (s3Endpoint != null) {
+            words.addAll(List.of("--s3-endpoint", "{endpoint}"));
+        }
+        if (s3Region != null) {
+            words.addAll(List.of("--s3-region", s3Region));
+        }
+        return words;
+    }
 
     private S3Access s3() {
         return new S3Access(

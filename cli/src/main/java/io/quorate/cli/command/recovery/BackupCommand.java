@@ -3,6 +3,7 @@ package io.quorate.cli.command.recovery;
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.ClusterOptions;
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
@@ -371,12 +372,23 @@ public final class BackupCommand extends CommandGroup {
                         "In another cluster, restore a test copy that has no tie to the original's standbys and successors.")
         private boolean independent;
 
+        @Option(
+                names = "--as",
+                paramLabel = "NAME",
+                description =
+                        "Restore the one shard of --only as an independent copy under this name. Default: its own name.")
+        private ShardId name;
+
         @Mixin
         private Following following;
 
         @Override
         public Integer call() {
-            RestoreOptions options = new RestoreOptions(shards, !withoutFiles, !storage.hasEndpoint(), independent);
+            if (name != null && shards.size() != 1) {
+                throw new CommandFailure(ExitCode.USAGE, "--as needs --only with exactly one shard");
+            }
+            RestoreOptions options = new RestoreOptions(
+                    shards, !withoutFiles, !storage.hasEndpoint(), independent, Optional.ofNullable(name));
             return run(cluster, following, true, "restored", job -> job.restore(number(), options));
         }
     }

@@ -7,8 +7,10 @@ import io.quorate.cli.command.support.EngineOptions;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.FileImport;
+import io.quorate.statemachine.node.RestoreProgress;
 import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.statemachine.node.ShardRestore.Restored;
 import io.quorate.statemachine.node.ops.LineageOperations;
@@ -27,8 +29,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -125,6 +129,12 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     @Option(names = "--resume", description = "Continue an interrupted restore.")
     private boolean resume;
 
+    @Option(
+            names = "--abort",
+            description =
+                    "Give up the unfinished restore of SHARD, also from a backup. Only shards that are not loaded yet are removed.")
+    private boolean abort;
+
     private List<String> warnings = List.of();
     private List<String> shortfalls = List.of();
 
@@ -132,6 +142,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     public void run() {
         cluster().tls(); // wrong options are named before anything is read
         engine.consensus();
+        if (abort) {
+            abort();
+            return;
+        }
         if (files != null || application != null || applyVersion != null) {
             print(restoreFiles());
             return;
@@ -147,6 +161,38 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                 ? restoreArchive(archive.locateArchive(place, output()))
                 : objects(snapshot.shard(), this::restoreSnapshot);
         print(done);
+    }
+
+    private void abort() {
+        if (resume
+                || Stream.of(place, snapshot, files, application, applyVersion, lsn, time)
+                        .anyMatch(Objects::nonNull)) {
+            throw new CommandFailure(ExitCode.USAGE, "--abort takes only the shard, and no source or --resume");
+        }
+        BackupOps.Abandoned left = withAdmin(admin -> RestoreProgress.abort(admin, shard()));
+        printResult(
+                Map.of("shard", shard(), "removed", left.removed(), "kept", left.kept()),
+                "shard " + shard() + " has no unfinished restore now"
+                        + (left.removed().isEmpty() ? "" : "; removed " + left.removed() + ", which had no data yet")
+                        + (left.kept().isEmpty()
+                                ? ""
+                                : "; kept " + left.kept()
+                                        + ", which may be standbys, or lack members, routes and striped files"));
+    }
+
+    /** Returns the options with which the status advises repeating this restore. */
+    private List<String> source() {
+        if (files != null) {
+            return RestoreProgress.ofFiles(files, application, applyVersion == null ? 1 : applyVersion);
+        }
+        if (snapshot != null) {
+            return List.of("--snapshot", "{snapshot}"); // Every reader sees the status, so it names no striped file.
+        }
+        List<String> words = new ArrayList<>(List.of("--archive", ArchiveOptions.forNodes(place)));
+        words.addAll(lsn == null ? List.of() : List.of("--to-lsn", lsn.toString()));
+        words.addAll(time == null ? List.of() : List.of("--to-time", time.toString()));
+        words.addAll(archive.toRepeat());
+        return words;
     }
 
     private Restored restoreFiles() {
@@ -266,7 +312,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     }
 
     private Restored restore(ShardRestore restore) {
-        ShardRecord reserved = restore.reserve(shard(), nodes, replicas, engine.consensus());
+        ShardRecord reserved = restore.reserve(shard(), nodes, replicas, engine.consensus(), source());
         try {
             restore.load(reserved);
         } catch (IOException e) {

@@ -127,9 +127,9 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
     }
 
     @Override
-    public Optional<String> abortCommand(SwitchoverOptions options) {
-        return Optional.of("quorate standby switchover " + options.shard() + " " + String.join(",", options.standby())
-                + " --abort");
+    public Optional<List<String>> abortCommand(SwitchoverOptions options) {
+        return Optional.of(List.of(
+                "standby", "switchover", options.shard().value(), String.join(",", options.standby()), "--abort"));
     }
 
     @Override

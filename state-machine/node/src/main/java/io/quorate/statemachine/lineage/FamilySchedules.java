@@ -1,6 +1,5 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +46,7 @@ public final class FamilySchedules {
                 .filter(inheritance -> !inheritance.hasSchedule())
                 .flatMap(ScheduleInheritance::leftBehind)
                 .map(schedule -> "its former primary was backed up to " + schedule.place()
-                        + ", and this cluster has no backup schedule; run 'quorate backup schedule' with a new place");
+                        + ", and this cluster has no backup schedule");
     }
 
     /** Reports a schedule that was not handed over yet. That lasts if the metadata leader runs no scheduler. */
@@ -58,10 +57,7 @@ public final class FamilySchedules {
                                 ClusterFinding.Code.BACKUP_UNSCHEDULED,
                                 "",
                                 key.shard().value(),
-                                "shard " + key.shard() + ": " + note,
-                                List.of(
-                                        NextAction.run("backup", "schedule", "{place}"),
-                                        NextAction.run("backup", "schedule", "--remove")))))
+                                "shard " + key.shard() + ": " + note)))
                 .limit(1)
                 .toList();
     }

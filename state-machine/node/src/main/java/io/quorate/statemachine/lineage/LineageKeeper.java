@@ -238,7 +238,7 @@ public final class LineageKeeper implements AutoCloseable {
         exchange(key.get(), false);
         List<String> notes = new ArrayList<>(new Declarations(LocalFamilies.memberOf(replica), store.get(key.get()))
                 .notCarriedOver(DeclaredVoters.among(replica.status().peers()), LocalFamilies.receiversOf(replica)));
-        schedule.ifPresent(notes::add);
+        schedule.ifPresent(note -> notes.add(note + "; run 'quorate backup schedule' with a new place"));
         promotedNeighborOf(replica)
                 .ifPresent(other ->
                         notes.add("shard " + other + " was promoted in place of the same primary, and is not fenced"));

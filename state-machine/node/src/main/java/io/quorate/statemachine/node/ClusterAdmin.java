@@ -593,7 +593,12 @@ public final class ClusterAdmin implements AutoCloseable {
         FileImport.run(shard, application.name(), application.version(), directory, archive -> {
             ShardRestore restore =
                     new ShardRestore(this, archive, Optional.empty(), ArchiveRestore.Until.END, (lsn, bytes) -> {});
-            ShardRecord reserved = restore.reserve(shard, nodes, replicas, consensus);
+            ShardRecord reserved = restore.reserve(
+                    shard,
+                    nodes,
+                    replicas,
+                    consensus,
+                    RestoreProgress.ofFiles(directory, application.name(), application.version()));
             if (reserved.firstState().isEmpty()) {
                 throw new AdminException(AdminError.EXISTS, "shard " + shard + " exists, created as a standby");
             }

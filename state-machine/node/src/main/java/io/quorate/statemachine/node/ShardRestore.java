@@ -27,6 +27,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -58,8 +59,6 @@ public final class ShardRestore {
 
     /** The answers of a member that cannot begin or seal the state. */
     private static final Set<AdminError> REFUSALS = Set.of(AdminError.FAILED, AdminError.FEATURE_LEVEL);
-
-    private static final UUID NO_BACKUP = new UUID(0, 0);
 
     /** The archive cannot be restored with this build. */
     private static final class RefusedException extends IOException {
@@ -115,12 +114,32 @@ public final class ShardRestore {
 
     /** The same with a choice of the consensus engine. An archive does not depend on the engine of the shard that wrote it. */
     public ShardRecord reserve(ShardId shard, List<NodeId> nodes, int replicas, Consensus consensus) {
+        List<String> source = new ArrayList<>(List.of("--archive", place.orElse("{source}")));
+        if (until.lsn().compareTo(archive.manifest().end()) < 0) {
+            source.addAll(List.of("--to-lsn", until.lsn().toString()));
+        }
+        if (until.millis() != Long.MAX_VALUE) {
+            source.addAll(List.of("--to-time", "{time}"));
+        }
+        return reserve(shard, nodes, replicas, consensus, source);
+    }
+
+    /**
+     * The same for a caller that knows how the restore is repeated. The status reports it as unfinished until {@link #open} has ended.
+     *
+     * @param source the options of {@code quorate restore} that say what is restored; they must hold no secret
+     */
+    public ShardRecord reserve(
+            ShardId shard, List<NodeId> nodes, int replicas, Consensus consensus, List<String> source) {
         ShardOps.Create arguments = new ShardOps.Create(
                 shard, archive.manifest().application(), true, Optional.of(replicas), nodes, true, consensus, false);
         boolean wasFree = find(shard).isEmpty();
         ShardRecord reserved = new ShardCreation(calls, line -> {}).reserve(arguments, calls.deadline());
         if (wasFree) {
             ownReservations.add(reserved.descriptor().groupId());
+        }
+        if (reserved.awaitsState()) {
+            RestoreProgress.begin(calls, reserved.descriptor(), source);
         }
         return reserved;
     }
@@ -166,7 +185,8 @@ public final class ShardRestore {
         try {
             calls.onMetadata(
                     BackupOps.DISCARD,
-                    new BackupOps.Mark(shard.shard(), NO_BACKUP, shard.chunkGroupId(), BackupOps.Stage.PLANNED, 0));
+                    new BackupOps.Mark(
+                            shard.shard(), BackupOps.Mark.NO_BACKUP, shard.chunkGroupId(), BackupOps.Stage.PLANNED, 0));
             return Attempts.settled(
                             calls.deadline(),
                             "removal of shard " + shard.shard(),
@@ -309,7 +329,20 @@ public final class ShardRestore {
      * @throws AdminException {@link #COMPLETE} if it takes writes already
      */
     public Restored open(ShardRecord reserved) throws IOException {
-        ShardDescriptor shard = reserved.descriptor();
+        Restored restored;
+        try {
+            restored = promote(reserved.descriptor());
+        } catch (AdminException e) {
+            if (e.kind() == AdminError.COMPLETE || e.kind() == AdminError.RESTORE_FENCED) {
+                RestoreProgress.end(calls, reserved.descriptor());
+            }
+            throw e;
+        }
+        RestoreProgress.end(calls, reserved.descriptor());
+        return restored;
+    }
+
+    private Restored promote(ShardDescriptor shard) throws IOException {
         long deadline = calls.deadline() + NANOS_PER_BYTE * archivedBytes();
         ReplicaStatus leader = calls.eventually(
                 deadline, "leader of shard " + shard.shard(), () -> ClusterCalls.ready(calls.locateLeader(shard)));

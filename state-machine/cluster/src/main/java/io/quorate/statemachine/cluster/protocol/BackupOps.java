@@ -5,6 +5,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
+import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
@@ -33,8 +34,20 @@ public final class BackupOps {
     /** As {@link #MARK}, but a late call undoes no progress, and cannot take the mark of another restore's shard. Release 0.3 lacks it. */
     public static final AdminOperation<Mark, Empty> ADVANCE = change("restore.advance", Mark.class, Empty.class);
 
-    /** Removes the mark's shard if that still awaits its state, and so cannot have taken a write. Release 0.3 lacks it. */
+    /** Removes the mark's shard if that still awaits its state, and so cannot have taken a write, or the mark if it has no shard yet. Release 0.3 lacks it. */
     public static final AdminOperation<Mark, Empty> DISCARD = change("restore.discard", Mark.class, Empty.class);
+
+    /**
+     * Gives up the unfinished restore that the shard is part of. It removes the shards that still await their state, and keeps the others as
+     * they are. Release 0.5 lacks it.
+     */
+    public static final AdminOperation<Abandon, Abandoned> ABANDON =
+            change("restore.abandon", Abandon.class, Abandoned.class);
+
+    public record Abandon(ShardId shard) {}
+
+    /** Both lists are empty if the shard has no unfinished restore, or if that had created nothing. */
+    public record Abandoned(List<ShardId> removed, List<ShardId> kept) {}
 
     /** @param smallPages true if calls cost the reader less than large arrays do, because it is on the same node */
     public record Begin(ShardId shard, Optional<Boolean> smallPages) implements ShardRequest {}
@@ -59,10 +72,24 @@ public final class BackupOps {
      *
      * @param group the chunk group of the restored shard, which tells it from a later one of the same name
      * @param files how many of its striped files are restored
+     * @param pending empty once it is finished; release 0.5 neither writes nor keeps it
      */
-    public record Mark(ShardId shard, UUID backup, UUID group, Stage stage, int files) {
+    public record Mark(ShardId shard, UUID backup, UUID group, Stage stage, int files, Optional<Pending> pending) {
+        /** Stands in place of a backup's id for an archive, a snapshot or imported files. */
+        public static final UUID NO_BACKUP = new UUID(0, 0);
+
+        public Mark(ShardId shard, UUID backup, UUID group, Stage stage, int files) {
+            this(shard, backup, group, stage, files, Optional.empty());
+        }
+
         public Mark at(Stage reached) {
-            return new Mark(shard, backup, group, reached, files);
+            return new Mark(shard, backup, group, reached, files, pending.filter(any -> reached != Stage.FINISHED));
+        }
+
+        /** Returns this mark with the command that continues the restore of a shard. */
+        public Mark continuedBy(List<String> command, Generation generation) {
+            Pending next = new Pending(generation.created().value(), command);
+            return new Mark(shard, backup, group, stage, files, Optional.of(next));
         }
 
         /** Returns whether both are of one restore of one shard. */
@@ -77,7 +104,19 @@ public final class BackupOps {
         }
 
         public Mark withNextFile() {
-            return new Mark(shard, backup, group, stage, files + 1);
+            return new Mark(shard, backup, group, stage, files + 1, pending);
+        }
+    }
+
+    /**
+     * What the status needs to know of an unfinished restore.
+     *
+     * @param generation that of the restored shard, which tells one that is not created yet from one that was removed
+     * @param command the arguments after {@code quorate} that continue the restore; they hold no secret
+     */
+    public record Pending(long generation, List<String> command) {
+        public Pending {
+            command = List.copyOf(command);
         }
     }
 

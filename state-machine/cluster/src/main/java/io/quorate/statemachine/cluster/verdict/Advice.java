@@ -21,6 +21,10 @@ public record Advice(List<String> servers, List<String> credentials) {
     private static final int MAX_SERVERS = 3;
     private static final String SERVER = "--server";
     private static final Map<String, String> PLACEHOLDERS = Map.ofEntries(
+            Map.entry("{source}", "the place that is being restored from"),
+            Map.entry("{number}", "the number of that backup"),
+            Map.entry("{key}", "the file of the encryption key"),
+            Map.entry("{snapshot}", "the SHARD:NAME of the snapshot"),
             Map.entry("{directory}", "the node's data directory"),
             Map.entry("{file}", "a new file"),
             Map.entry("{lost}", "the names of the lost nodes, separated by commas"),

@@ -274,6 +274,8 @@ public final class NodeOperations implements AdminHandler {
         serve(BackupOps.MARK, mark -> RestoreMarks.put(metadata(), mark));
         serve(BackupOps.ADVANCE, mark -> RestoreMarks.advance(metadata(), mark));
         serve(BackupOps.DISCARD, mark -> RestoreMarks.discard(metadata(), mark));
+        serve(BackupOps.ABANDON, request -> RestoreMarks.abandon(metadata(), request.shard()));
+        status().report(new RestoreMarks(node)::findings);
     }
 
     /** Serves an operation, and returns what withdraws it. */

@@ -6,16 +6,99 @@ import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 
-/** Keeps the progress of restores in the metadata, on its leader. Blocking. */
+/** Keeps the progress of restores in the metadata, on its leader, and reports those that are unfinished. Thread-safe and blocking. */
 final class RestoreMarks {
     private static final String PREFIX = "restore/";
 
-    private RestoreMarks() {}
+    private record Cached(UUID group, Lsn lsn, List<ClusterFinding> findings) {}
+
+    private final LocalNode node;
+
+    /** The findings as of one LSN, because the status is asked for much more often than the metadata changes. */
+    private volatile Cached cached = new Cached(new UUID(0, 0), Lsn.ZERO, List.of());
+
+    RestoreMarks(LocalNode node) {
+        this.node = node;
+    }
+
+    /** Returns none unless this node leads the metadata. */
+    List<ClusterFinding> findings() {
+        return node.host()
+                .flatMap(host -> host.find(MetadataShard.ID))
+                .filter(replica -> replica.status().leads())
+                .map(this::findingsIn)
+                .orElse(List.of());
+    }
+
+    private List<ClusterFinding> findingsIn(HostedShard replica) {
+        Cached last = cached;
+        UUID group = replica.descriptor().groupId();
+        Lsn lsn = replica.status().applied();
+        if (last.group().equals(group) && last.lsn().equals(lsn)) {
+            return last.findings();
+        }
+        try {
+            List<ClusterFinding> now = unfinished(MetadataShard.local(replica)).stream()
+                    .map(UnfinishedRestore::finding)
+                    .toList();
+            cached = new Cached(group, lsn, now);
+            return now;
+        } catch (AdminException unreadable) {
+            return last.findings(); // The status must answer, and it shows by itself that the metadata cannot be read.
+        }
+    }
+
+    private static List<UnfinishedRestore> unfinished(MetadataShard metadata) {
+        return UnfinishedRestore.among(
+                list(metadata).marks(),
+                metadata.list(ShardRecord.PREFIX).values().stream()
+                        .map(ShardRecord::read)
+                        .collect(Collectors.toMap(record -> record.descriptor().shard(), record -> record)));
+    }
+
+    /** The marks go in one change, so that a repeated call finds the same restore. Without them, no later restore takes a kept shard for its own. */
+    static BackupOps.Abandoned abandon(MetadataShard metadata, ShardId shard) {
+        List<BackupOps.Mark> marks = unfinished(metadata).stream()
+                .filter(restore -> restore.shards().contains(shard))
+                .flatMap(restore -> restore.marks().stream())
+                .toList();
+        List<ShardId> removed = new ArrayList<>();
+        List<ShardId> kept = new ArrayList<>();
+        List<MetadataShard.Change> changes = new ArrayList<>();
+        for (BackupOps.Mark mark : marks) {
+            Optional<ObjectNode> document =
+                    metadata.get(ShardRecord.key(mark.shard().value()));
+            recordOf(document, mark).ifPresent(record -> {
+                (record.awaitsState() ? removed : kept).add(mark.shard());
+                if (record.awaitsState()) {
+                    changes.add(new MetadataShard.Change(record.key(), document, removing(record)));
+                }
+            });
+            String key = PREFIX + mark.shard();
+            changes.add(new MetadataShard.Change(key, metadata.get(key), Optional.empty()));
+        }
+        if (!changes.isEmpty()) {
+            metadata.replaceAll(changes);
+        }
+        return new BackupOps.Abandoned(removed, kept);
+    }
+
+    private static Optional<ObjectNode> removing(ShardRecord record) {
+        return Optional.of(record.with(ShardRecord.State.REMOVING, Set.of()).write());
+    }
 
     static BackupOps.Marks list(MetadataShard metadata) {
         return new BackupOps.Marks(metadata.list(PREFIX).values().stream()
@@ -39,10 +122,9 @@ final class RestoreMarks {
 
     private static boolean ownsShard(MetadataShard metadata, BackupOps.Mark mark) {
         return !mark.shard().equals(MetadataShard.ID)
-                && recordOf(metadata.get(ShardRecord.key(mark.shard().value())), mark)
-                        .filter(record -> record.state() != ShardRecord.State.REMOVING
-                                && record.state() != ShardRecord.State.REMOVED)
-                        .isPresent();
+                && UnfinishedRestore.owns(
+                        mark,
+                        metadata.get(ShardRecord.key(mark.shard().value())).map(ShardRecord::read));
     }
 
     private static Optional<ShardRecord> recordOf(Optional<ObjectNode> document, BackupOps.Mark mark) {
@@ -54,11 +136,13 @@ final class RestoreMarks {
         Optional<ObjectNode> before = metadata.get(ShardRecord.key(mark.shard().value()));
         recordOf(before, mark)
                 .filter(ShardRecord::awaitsState)
-                .ifPresent(record -> metadata.replace(
-                        record.key(),
-                        before,
-                        Optional.of(record.with(ShardRecord.State.REMOVING, Set.of())
-                                .write())));
+                .ifPresent(record -> metadata.replace(record.key(), before, removing(record)));
+        String key = PREFIX + mark.shard();
+        Optional<ObjectNode> stored = metadata.get(key);
+        stored.map(json -> AdminJson.read(json, BackupOps.Mark.class))
+                .filter(own -> own.isOfSameRestore(mark)
+                        && UnfinishedRestore.isYetToCreate(own, before.map(ShardRecord::read)))
+                .ifPresent(own -> metadata.replace(key, stored, Optional.empty()));
         return AdminOperation.EMPTY;
     }
 

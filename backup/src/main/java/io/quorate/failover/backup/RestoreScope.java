@@ -1,0 +1,94 @@
+package io.quorate.failover.backup;
+
+import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.topology.ShardId;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+
+/**
+ * What one restore takes from a backup. Pure.
+ *
+ * @param place where the backup lies, in the words of a command
+ */
+record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolder place, int number) {
+    static RestoreScope of(StoredBackup backup, RestoreOptions options) {
+        return new RestoreScope(backup.manifest(), options, backup.place(), backup.number());
+    }
+
+    /** Returns the id in the marks. The copies of two shards must not take each other's mark if they get one name. */
+    static UUID markId(UUID backup, Optional<ShardId> copied) {
+        return copied.map(shard -> UUID.nameUUIDFromBytes((backup + " " + shard).getBytes(StandardCharsets.UTF_8)))
+                .orElse(backup);
+    }
+
+    UUID markId() {
+        return markId(manifest.id(), options.name().map(any -> options.shards().get(0)));
+    }
+
+    boolean isWhole() {
+        return options.shards().isEmpty();
+    }
+
+    /** Returns whether the shards have no tie to their originals, and need none of their protection. */
+    boolean isCopy() {
+        return options.independent() || options.name().isPresent();
+    }
+
+    /** Returns the chosen shards, under the names that they get. */
+    List<SavedShard> shards() {
+        List<ShardId> names = manifest.shards().stream().map(SavedShard::name).toList();
+        for (ShardId shard : options.shards()) {
+            if (!names.contains(shard)) {
+                throw new BackupException(
+                        BackupException.Reason.NOT_FOUND,
+                        "the backup has no shard " + shard + ", only " + names
+                                + "; 'quorate backup list' shows the earlier backups");
+            }
+        }
+        // A runner of release 0.5 knows only the new name, and would restore the shard that has it in the backup.
+        options.name().filter(names::contains).ifPresent(name -> {
+            throw new BackupException(
+                    BackupException.Reason.REFUSED,
+                    "the backup has a shard " + name + " of its own; choose another name with --as");
+        });
+        return manifest.shards().stream()
+                .filter(shard -> isWhole() || options.shards().contains(shard.name()))
+                .map(shard -> options.name().map(shard::copiedAs).orElse(shard))
+                .toList();
+    }
+
+    /** Returns the routes of the backup that lead to a chosen shard, and that only a whole restore brings back. */
+    List<String> omittedRoutes() {
+        return manifest.routes().entrySet().stream()
+                .filter(route -> options.name().isEmpty()
+                        && !Collections.disjoint(route.getValue().shards(), options.shards()))
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    /** Returns the arguments after {@code quorate} that repeat this restore. */
+    List<String> command() {
+        List<String> words =
+                new ArrayList<>(List.of("backup", "restore", place.toString(), "--number", Integer.toString(number)));
+        if (!isWhole()) {
+            words.add("--only");
+            words.add(options.shards().stream().map(ShardId::value).sorted().collect(Collectors.joining(",")));
+        }
+        options.name().ifPresent(name -> words.addAll(List.of("--as", name.value())));
+        if (!options.files()) {
+            words.add("--without-files");
+        }
+        if (options.independent()) {
+            words.add("--independent");
+        }
+        place.key().ifPresent(key -> words.addAll(List.of("--key", "{key}")));
+        return words;
+    }
+}

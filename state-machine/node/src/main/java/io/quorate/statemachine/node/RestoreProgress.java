@@ -1,0 +1,87 @@
+package io.quorate.statemachine.node;
+
+import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Tells the metadata that a shard is being restored from an archive, a snapshot or files, so that the status reports it. Blocking. API: internal. */
+public final class RestoreProgress {
+    /** The leader runs release 0.3, the caller may manage only some shards, or the restore of a backup has its own mark on the shard. */
+    private static final Set<AdminError> UNMARKED =
+            Set.of(AdminError.UNKNOWN_OPERATION, AdminError.PERMISSION_DENIED, AdminError.EXISTS);
+
+    private RestoreProgress() {}
+
+    /** Returns the options of {@code quorate restore} that import an application's files. */
+    public static List<String> ofFiles(Path directory, String application, int version) {
+        return List.of(
+                "--files",
+                directory.toAbsolutePath().toString(),
+                "--application",
+                application,
+                "--apply-version",
+                Integer.toString(version));
+    }
+
+    /** @param source the options of {@code quorate restore} that say what is restored */
+    static void begin(ClusterCalls calls, ShardDescriptor shard, List<String> source) {
+        List<String> command = new ArrayList<>(List.of("restore", shard.shard().value()));
+        command.addAll(source);
+        Consensus engine = shard.consensus();
+        if (!engine.equals(Consensus.RAFT)) {
+            command.addAll(List.of("--consensus", engine.engine()));
+        }
+        Optional.ofNullable(engine.options().get(Consensus.CODING))
+                .ifPresent(shares -> command.addAll(List.of("--coding", shares)));
+        command.add("--resume");
+        store(calls, markOf(shard).continuedBy(command, shard.generation()));
+    }
+
+    static void end(ClusterCalls calls, ShardDescriptor shard) {
+        store(calls, markOf(shard).at(Stage.FINISHED));
+    }
+
+    private static Mark markOf(ShardDescriptor shard) {
+        return new Mark(shard.shard(), Mark.NO_BACKUP, shard.chunkGroupId(), Stage.PLANNED, 0);
+    }
+
+    private static void store(ClusterCalls calls, Mark mark) {
+        try {
+            calls.onMetadata(BackupOps.ADVANCE, mark);
+        } catch (AdminException e) {
+            if (!UNMARKED.contains(e.kind())) {
+                throw e;
+            }
+        }
+    }
+
+    /**
+     * Gives up the unfinished restore of a shard, from a backup or any other source, as {@link BackupOps#ABANDON} does.
+     *
+     * @throws AdminException {@code UNSUPPORTED} if the metadata leader runs release 0.5 or earlier
+     */
+    public static BackupOps.Abandoned abort(ClusterAdmin admin, ShardId shard) {
+        try {
+            return admin.calls().onMetadata(BackupOps.ABANDON, new BackupOps.Abandon(shard));
+        } catch (AdminException e) {
+            if (e.kind() != AdminError.UNKNOWN_OPERATION) {
+                throw e;
+            }
+            throw new AdminException(
+                    AdminError.UNSUPPORTED,
+                    "the metadata leader runs release 0.5 or earlier; upgrade it, or remove the shards of the restore",
+                    e);
+        }
+    }
+}

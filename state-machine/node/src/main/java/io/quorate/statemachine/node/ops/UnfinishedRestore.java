@@ -1,0 +1,104 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Pending;
+import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
+import io.quorate.statemachine.cluster.status.NextAction;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.topology.ShardId;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * A restore that has begun and not ended, as the marks and the shards in the metadata show it. It ends when each of its shards is finished or
+ * removed. Pure.
+ *
+ * @param marks those of its unfinished shards
+ */
+record UnfinishedRestore(List<Mark> marks) {
+    private static final int MAX_NAMED = 10;
+
+    static List<UnfinishedRestore> among(Collection<Mark> marks, Map<ShardId, ShardRecord> records) {
+        Map<ShardId, Mark> open = new TreeMap<>();
+        // A restore of an archive is marked after it has created its shard, and not at all by release 0.5.
+        records.forEach((shard, record) -> {
+            if (record.awaitsState()) {
+                open.put(
+                        shard,
+                        new Mark(shard, Mark.NO_BACKUP, record.descriptor().chunkGroupId(), Stage.PLANNED, 0));
+            }
+        });
+        for (Mark mark : marks) {
+            Optional<ShardRecord> record = Optional.ofNullable(records.get(mark.shard()));
+            if (mark.stage() != Stage.FINISHED && (owns(mark, record) || isYetToCreate(mark, record))) {
+                open.put(mark.shard(), mark);
+            }
+        }
+        return open.values().stream()
+                .collect(Collectors.groupingBy(UnfinishedRestore::identity, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(UnfinishedRestore::new)
+                .toList();
+    }
+
+    private static List<Object> identity(Mark mark) {
+        return List.of(
+                mark.backup().equals(Mark.NO_BACKUP) ? mark.shard() : mark.backup(),
+                mark.pending().map(Pending::command));
+    }
+
+    static boolean owns(Mark mark, Optional<ShardRecord> record) {
+        return record.filter(found -> found.descriptor().chunkGroupId().equals(mark.group())
+                        && found.state() != ShardRecord.State.REMOVING
+                        && found.state() != ShardRecord.State.REMOVED)
+                .isPresent();
+    }
+
+    static boolean isYetToCreate(Mark mark, Optional<ShardRecord> record) {
+        long latest = record.map(
+                        found -> found.descriptor().generation().created().value())
+                .orElse(0L);
+        return mark.pending().filter(pending -> pending.generation() > latest).isPresent();
+    }
+
+    List<ShardId> shards() {
+        return marks.stream().map(Mark::shard).toList();
+    }
+
+    ClusterFinding finding() {
+        String first = marks.get(0).shard().value();
+        String names = shards().stream().limit(MAX_NAMED).map(ShardId::value).collect(Collectors.joining(", "))
+                + (marks.size() > MAX_NAMED ? " and " + (marks.size() - MAX_NAMED) + " more" : "");
+        List<NextAction> actions = List.of(
+                NextAction.WAIT.explained("Wait while the restore runs."),
+                NextAction.run(command().toArray(String[]::new)).explained("If it has stopped, repeat it."),
+                NextAction.run("restore", first, "--abort").explained("If it cannot finish, abort it."));
+        return new ClusterFinding(
+                Code.OPERATION_RUNNING,
+                "",
+                marks.size() == 1 ? first : "",
+                "the restore of " + (marks.size() == 1 ? "shard " : "shards ") + names + " has not finished",
+                actions);
+    }
+
+    /** Release 0.5 records no command, so only the operator knows the source. */
+    private List<String> command() {
+        Mark first = marks.get(0);
+        if (first.pending().isPresent()) {
+            return first.pending().get().command();
+        }
+        if (first.backup().equals(Mark.NO_BACKUP)) {
+            return List.of("restore", first.shard().value(), "--archive", "{source}", "--resume");
+        }
+        String only = shards().stream().map(ShardId::value).collect(Collectors.joining(","));
+        return List.of("backup", "restore", "{source}", "--number", "{number}", "--only", only);
+    }
+}
