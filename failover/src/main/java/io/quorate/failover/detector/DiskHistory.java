@@ -32,19 +32,22 @@ final class DiskHistory {
         return true;
     }
 
-    void finishProbe(ProbeResult result) {
+    /** @param starved whether the probe's time may be that of waiting for a processor, and so says nothing about the disk */
+    void finishProbe(ProbeResult result, boolean starved) {
         probing = false;
         full = result.full();
         error = full ? "" : result.error(); // a full disk refuses writes, but is not broken
-        if (result.error().isEmpty()) {
+        if (result.error().isEmpty() && !(starved && result.micros() > micros[(next + WINDOW - 1) % WINDOW])) {
             micros[next] = result.micros();
             next = (next + 1) % WINDOW;
         }
     }
 
-    Vitals.Disk summary(long now) {
+    /** A failing disk is reported as soon as ever, but a probe in progress may be waiting for a processor. */
+    Vitals.Disk summary(long now, int patience) {
         long[] sorted = micros.clone();
         Arrays.sort(sorted);
-        return new Vitals.Disk(sorted[WINDOW / 2], probing || !error.isEmpty() ? now - waitingSince : 0, error, full);
+        long waited = probing || !error.isEmpty() ? now - waitingSince : 0;
+        return new Vitals.Disk(sorted[WINDOW / 2], error.isEmpty() ? waited / patience : waited, error, full);
     }
 }

@@ -48,6 +48,7 @@ public final class HealthDetector {
     private Set<PeerId> voters;
     private Set<PeerId> metadataVoters = Set.of();
     private long rejoinedAt;
+    private int patience = 1;
 
     /** @param firstVersion a random positive number, so that versions of the list of replicas do not repeat after a restart */
     public HealthDetector(PeerId self, HealthSettings settings, long firstVersion, long clockMillis) {
@@ -86,6 +87,11 @@ public final class HealthDetector {
         voters = metadataVoters.isEmpty() ? nodes.keySet() : metadataVoters;
     }
 
+    /** Sets the factor by which the limits on answers and on the disk grow, because the observer's node is short of CPU. */
+    public void allowFor(int cpuPatience) {
+        patience = cpuPatience;
+    }
+
     /** Takes the end of a poll. */
     public void polled(PeerId peer, PollResult result, long clockMillis) {
         long now = clock.advance(clockMillis);
@@ -100,12 +106,13 @@ public final class HealthDetector {
 
     /** Takes the end of a disk probe. */
     public void probed(ProbeResult result) {
-        disk.finishProbe(result);
+        disk.finishProbe(result, patience > 1);
     }
 
     /** Assesses all nodes and replicas, and says what to measure next. */
     public Step tick(long clockMillis) {
         long now = clock.advance(clockMillis);
+        nodes.values().forEach(node -> node.allowFor(patience, now));
         answerSelf(Vitals.INITIAL, now); // the observer counts towards the majority, on which its real vitals depend
         NodeRules rules = new NodeRules(settings, self, nodes.values(), voters, now);
         boolean majority = rules.reachesMajority();
@@ -113,7 +120,8 @@ public final class HealthDetector {
         if (cutOff) {
             rejoinedAt = now + settings.settleMillis();
         }
-        PollResult.Answered answer = answerSelf(new Vitals(disk.summary(now), cutOff, rules.answering()), now);
+        PollResult.Answered answer =
+                answerSelf(new Vitals(disk.summary(now, patience), cutOff, rules.answering()), now);
 
         List<HealthEvent> events = new ArrayList<>();
         List<NodeAssessment> assessed = new ArrayList<>();
@@ -122,7 +130,10 @@ public final class HealthDetector {
             assessed.add(assess(node, rules, now, events));
             if (!node.peer().equals(self) && node.startPoll(now)) {
                 polls.add(new Poll(
-                        node.peer(), node.address(), node.version(), Duration.ofMillis(settings.pollTimeoutMillis())));
+                        node.peer(),
+                        node.address(),
+                        node.version(),
+                        Duration.ofMillis(patience * settings.pollTimeoutMillis())));
             }
         }
         HealthReport report = new HealthReport(

@@ -25,6 +25,7 @@ final class ObservedNode {
 
     private Optional<PollResult.Missed> miss = Optional.empty();
     private long refusals;
+    private int patience = 1;
     private OptionalLong suspectedSince = OptionalLong.empty();
     private Optional<Vitals> vitals = Optional.empty();
     private long version;
@@ -41,6 +42,13 @@ final class ObservedNode {
     void sampled(String currentAddress, boolean suspected, long now) {
         address = currentAddress;
         suspectedSince = suspected ? OptionalLong.of(suspectedSince.orElse(now)) : OptionalLong.empty();
+    }
+
+    /** More patience does not bring back a node that has been silent for longer than was allowed before. */
+    void allowFor(int cpuPatience, long now) {
+        if (cpuPatience < patience || !heard || isRecent(lastAnswer, now)) {
+            patience = cpuPatience;
+        }
     }
 
     /** Returns whether a poll starts now. At most one is in progress. */
@@ -95,8 +103,9 @@ final class ObservedNode {
 
     private boolean isRecent(long time, long now) {
         return now - time
-                <= settings.pollInterval().toMillis()
-                        + settings.toleratedPause().toMillis();
+                <= patience
+                        * (settings.pollInterval().toMillis()
+                                + settings.toleratedPause().toMillis());
     }
 
     /** Returns whether the node is out of reach beyond doubt. Refusals by a node that has answered before need no timer. */
@@ -105,12 +114,12 @@ final class ObservedNode {
             return true;
         }
         long limit = heard ? accrual.limitMillis() + settings.toleratedPause().toMillis() : settings.settleMillis();
-        return trustsTimers && now - lastAnswer > limit;
+        return trustsTimers && now - lastAnswer > patience * limit;
     }
 
     /** Returns whether a suspicion has lasted longer than a refutation takes. */
     boolean staysSuspected(long now) {
-        return now - suspectedSince.orElse(now) > settings.settleMillis();
+        return now - suspectedSince.orElse(now) > patience * settings.settleMillis();
     }
 
     PollResult.Missed miss() {

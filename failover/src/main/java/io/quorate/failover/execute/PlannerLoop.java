@@ -92,7 +92,8 @@ final class PlannerLoop {
     }
 
     PlannerInput input(FailoverTransaction now, FailoverPolicy policy) {
-        return new PlannerInput(policy, now.ledger(), now.cluster(), health.report());
+        boolean shortOfCpu = node.shards().executors().threads().cpu().isShort();
+        return new PlannerInput(policy, now.ledger(), now.cluster(), health.report(), shortOfCpu);
     }
 
     /** Returns what the planner would do now under a policy. */

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Bytes;
@@ -41,6 +42,7 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
     private final NodePoller poller;
     private final NodeSampler sampler;
     private final FsyncProbe probe;
+    private final CpuShortage cpu;
     private final ScheduledExecutorService loop;
     private final ScheduledExecutorService workers;
 
@@ -62,6 +64,7 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
         this.transport = node.shards().pollingTransportOf(PROTOCOL);
         this.poller = new NodePoller(node, transport);
         this.sampler = new NodeSampler(node);
+        this.cpu = node.shards().executors().threads().cpu();
         this.probe =
                 new FsyncProbe(node.settings().dataDirectory(), node.settings().diskReserveBytes());
         this.loop = timer(node, 1, self.node() + "-health");
@@ -112,6 +115,7 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
         List<PeerId> called = new ArrayList<>();
         callers.drainTo(called);
         called.forEach(caller -> detector.calledBy(caller, clockMillis()));
+        detector.allowFor(cpu.patience());
         HealthDetector.Step step = detector.tick(clockMillis());
         latest = Optional.of(step);
         for (HealthDetector.Poll poll : step.polls()) {

@@ -81,9 +81,18 @@ public final class FailoverPlanner {
         new MemberRules(round).plan(mayBegin);
         if (mayBegin) {
             new LostNodeRules(round).plan();
-            leaders.optimize();
+            if (round.recovering) {
+                round.hold(
+                        CLUSTER,
+                        Cause.WAITING,
+                        "the metadata leader is short of CPU and shards are electing leaders, so nothing is balanced yet");
+            } else {
+                leaders.optimize();
+            }
         }
-        memory.order().ifPresent(order -> new RebalanceRules(round, order).plan());
+        memory.order()
+                .filter(order -> order.byOperator() || !round.recovering)
+                .ifPresent(order -> new RebalanceRules(round, order).plan());
         return round.result();
     }
 

@@ -59,7 +59,7 @@ final class LeaderRules {
     void evacuate() {
         for (Led led : shards) {
             Assessment health = led.leader.health();
-            if (health.state() == Health.DEGRADED || health.state() == Health.FAILED) {
+            if (health.state() == Health.DEGRADED && !round.isOnlySlow(led.leader) || health.state() == Health.FAILED) {
                 evacuate(led, round.describe(led.peer(), health));
             } else if (round.inMaintenance(led.peer())) {
                 evacuate(led, led.peer().node() + " is in maintenance");

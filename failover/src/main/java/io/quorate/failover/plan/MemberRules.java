@@ -206,7 +206,7 @@ final class MemberRules {
                     group.subject(),
                     Cause.NO_QUORUM,
                     "a replacement needs " + needed + " of the " + voters + " voters to work, but the shard has "
-                            + working + "; restart the others, or see 'quorate recover' if they are lost");
+                            + working + "; 'quorate status' shows whether the others are down, or only slow");
         } else if (!group.isReachable()) {
             round.hold(group.subject(), Cause.NO_QUORUM, "the shard has no leader that answers");
         }

@@ -20,18 +20,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** One plan while it is being made, and the facts that its rules share. The first action for a subject wins. */
 final class PlanningRound {
     private static final int MAX_COPIES = 4;
     private static final int MAX_OF_OTHER_KIND = 16;
+    private static final Set<HealthCause> SYMPTOMS_OF_OVERLOAD =
+            Set.of(HealthCause.LAGGING, HealthCause.SUSPECTED, HealthCause.CUT_OFF, HealthCause.RECOVERING);
 
     final FailoverPolicy policy;
     final FailoverLedger ledger;
     final ClusterInventory cluster;
     final HealthReport health;
     final PlannerMemory memory;
+
+    /** Whether the planner's node is short of CPU while shards still elect leaders, which moves would only delay. */
+    final boolean recovering;
 
     private final Map<NodeId, String> zones = new HashMap<>();
     private final Map<String, FailoverAction> actions = new LinkedHashMap<>();
@@ -44,6 +50,29 @@ final class PlanningRound {
         this.health = input.health();
         this.memory = memory;
         cluster.nodes().forEach(node -> zones.put(node.peer().node(), node.zone()));
+        this.recovering = input.shortOfCpu()
+                && cluster.shards().stream()
+                        .filter(shard -> !shard.multiMaster())
+                        .flatMap(shard -> assessment(shard).stream())
+                        .anyMatch(this::isElecting);
+    }
+
+    private boolean isElecting(ShardAssessment shard) {
+        long working = shard.replicas().stream()
+                .filter(replica -> replica.member().role().votes() && works(replica))
+                .count();
+        long voters = shard.replicas().stream()
+                .filter(replica -> replica.member().role().votes())
+                .count();
+        return shard.leader().isEmpty() && working > voters / 2;
+    }
+
+    /** Returns whether a replica is degraded in a way that a shortage of CPU during a recovery explains. */
+    boolean isOnlySlow(ReplicaAssessment replica) {
+        return recovering
+                && replica.health().state() == Health.DEGRADED
+                && SYMPTOMS_OF_OVERLOAD.contains(
+                        origin(replica.member().id(), replica.health()).cause());
     }
 
     /** Returns the report of a shard, unless it is of another generation than the metadata lists. */

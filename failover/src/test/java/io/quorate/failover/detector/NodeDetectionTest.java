@@ -263,4 +263,20 @@ class NodeDetectionTest {
         assertThatThrownBy(() -> new HealthSettings(second, second, second, second, second, second))
                 .hasMessage("toleratedPause is PT1S, but must be from 2000 ms to one hour");
     }
+
+    @Test
+    void nodesThatAreShortOfCpuBlameNoNodeOrDiskButNoticeAKill() {
+        for (Machine node : List.of(n1, n2, n3)) {
+            node.patience = 5;
+            node.answerMillis = 4000;
+        }
+        n2.disk = new ProbeResult(4_000_000, "", false);
+        cluster.run(120_000);
+        assertThat(cluster.events()).isEmpty();
+
+        n3.answerMillis = 0;
+        n3.killed = true;
+        cluster.run(20_000);
+        assertThat(n1.sees(3)).isEqualTo("FAILED REFUSED");
+    }
 }

@@ -93,6 +93,8 @@ final class VirtualObservers {
         boolean paused;
         boolean monitored = true;
         long clockOffset;
+        int patience = 1;
+        long answerMillis;
 
         private final PeerId id;
         private final HealthDetector detector;
@@ -157,6 +159,7 @@ final class VirtualObservers {
         private void tick() {
             nextTick = now + detector.tickInterval().toMillis();
             detector.sampled(new LocalSample(addresses, replicas, suspected), now + clockOffset);
+            detector.allowFor(patience);
             latest = detector.tick(now + clockOffset);
             events.addAll(latest.events());
             latest.polls()
@@ -172,7 +175,8 @@ final class VirtualObservers {
             if (now >= call.deadline()) {
                 return Optional.of(PollResult.Missed.SILENCE);
             }
-            if (call.lost() || target.paused) {
+            long askedAt = call.deadline() - call.poll().timeout().toMillis();
+            if (call.lost() || target.paused || now - askedAt < target.answerMillis) {
                 return Optional.empty();
             }
             if (target.killed || !call.poll().address().equals(target.addresses.get(target.id))) {

@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.concurrent.Completions;
 import java.time.Duration;
 import java.util.Optional;
@@ -26,7 +27,7 @@ final class RepeatedCall<T> {
     private long startNanos;
 
     /** An answer, or the reason why there is none. */
-    record Reply<T>(Optional<T> value, String failure, long atNanos) {}
+    record Reply<T>(Optional<T> value, String failure, boolean timedOut, long atNanos) {}
 
     RepeatedCall(Executor threads, LongSupplier nanos) {
         this.threads = threads;
@@ -48,6 +49,7 @@ final class RepeatedCall<T> {
                         failure == null
                                 ? ""
                                 : String.valueOf(Completions.cause(failure).getMessage()),
+                        failure != null && AdminClient.isTimeout(failure),
                         nanos.getAsLong())));
     }
 
@@ -56,7 +58,7 @@ final class RepeatedCall<T> {
         long now = nanos.getAsLong();
         long elapsed = now - startNanos;
         Reply<T> fallback = previous.filter(reply -> elapsed < SILENT_NANOS)
-                .orElseGet(() -> new Reply<>(Optional.empty(), "it has not answered for 2 s", now));
+                .orElseGet(() -> new Reply<>(Optional.empty(), "it has not answered for 2 s", true, now));
         long wait = (previous.isPresent() ? WAIT_NANOS : SILENT_NANOS) - elapsed;
         return call.orElseThrow()
                 .copy()

@@ -14,6 +14,7 @@ import io.quorate.statemachine.metrics.RecentSnapshot;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.VersionSupport;
@@ -46,6 +47,7 @@ public final class UsageMetrics implements NodeModule {
     private static final long WAIT_MILLIS = 50;
 
     private final Path dataDirectory;
+    private volatile CpuShortage cpu = new CpuShortage();
     private final StoreMetrics stores = new StoreMetrics();
     private final ThreadFactory measurers;
     private final String version = readVersion();
@@ -76,6 +78,7 @@ public final class UsageMetrics implements NodeModule {
     @Override
     public void start(ModuleContext node) {
         stores.watch(node.settings().stores());
+        cpu = node.shards().executors().threads().cpu();
         node.addUsageToStatus(() -> new NodeUsage(
                 version, size().map(DataSize::disk), writes(node.shards().all())));
     }
@@ -103,6 +106,10 @@ public final class UsageMetrics implements NodeModule {
             }
         });
         List<MetricFamilySamples> all = new ArrayList<>(stores.collect(shards));
+        all.add(new GaugeMetricFamily(
+                "quorate_node_cpu_wait_seconds",
+                "How long the node's threads have recently waited for a processor.",
+                cpu.delayMillis() / 1e3));
         all.addAll(level == MetricsLevel.LEAN ? List.of(build, total) : List.of(build, total, each));
         return all;
     }

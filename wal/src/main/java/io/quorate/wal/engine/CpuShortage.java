@@ -59,6 +59,11 @@ public final class CpuShortage {
         return slowdown() > 1;
     }
 
+    /** Returns the factor for limits of several seconds, after which code, a disk or a node is blamed. Those have room for a slight shortage. */
+    public int patience() {
+        return Math.max(1, slowdown() / 2);
+    }
+
     /** Returns a timeout, in any unit, multiplied by the {@link #slowdown}. */
     public long stretch(long timeout) {
         int factor = slowdown();

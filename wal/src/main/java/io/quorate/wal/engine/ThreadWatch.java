@@ -45,6 +45,9 @@ public final class ThreadWatch {
     /** Guarded by this. */
     private long checks;
 
+    /** Guarded by this. */
+    private int skipped;
+
     /**
      * A call that is blocked.
      *
@@ -129,6 +132,14 @@ public final class ThreadWatch {
     /** Returns what the last check found. It never waits. */
     public List<Blocked> blocked() {
         return blocked;
+    }
+
+    /** Makes only every {@code patience}-th check, because calls on a node that is short of CPU last longer without being blocked. */
+    public synchronized void check(int patience) {
+        if (++skipped >= patience) {
+            skipped = 0;
+            check();
+        }
     }
 
     /** Compares each thread's call with that of the previous check. */

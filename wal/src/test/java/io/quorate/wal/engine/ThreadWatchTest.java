@@ -100,6 +100,17 @@ class ThreadWatchTest {
     }
 
     @Test
+    void aPromptCallMayLastLongerWhileTheNodeIsShortOfCpu() {
+        ThreadWatch.Call call = watch.begin(QUERY);
+        for (int i = 0; i < 5 * ThreadWatch.PROMPT_CHECKS; i++) {
+            watch.check(5);
+        }
+        assertThat(watch.blocked()).isEmpty();
+        assertThat(afterChecks(1)).hasSize(1);
+        call.end();
+    }
+
+    @Test
     void aThreadThatIsBusyWithOneCallAfterAnotherIsNotBlocked() {
         for (int i = 0; i < 3 * ThreadWatch.PROMPT_CHECKS; i++) {
             assertThat(watch.get(QUERY, () -> afterChecks(2))).isEmpty();

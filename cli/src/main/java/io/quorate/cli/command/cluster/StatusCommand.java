@@ -13,9 +13,11 @@ import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeStatus.Observation;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.Advice;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterStatus;
 import io.quorate.statemachine.cluster.verdict.FindingsText;
 import io.quorate.statemachine.cluster.verdict.ShardCondition;
+import io.quorate.statemachine.cluster.verdict.SlowNodes;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
@@ -70,7 +72,7 @@ public final class StatusCommand implements Callable<Integer> {
     /** Asks the cluster, and returns what the command prints. */
     public Report report() {
         Census census = cluster.admin(
-                output::progress, admin -> NodeModules.calls(admin).everybody());
+                output::progress, admin -> NodeModules.calls(admin).everybodyPatiently(SlowNodes::deserveMoreTime));
         ClusterStatus status = ClusterStatus.of(census);
         StatusSummary summary = new StatusSummary(census, status);
         String waiting = census.nodes().stream().map(NodeStatus::address).collect(Collectors.joining(","));
@@ -154,7 +156,18 @@ public final class StatusCommand implements Callable<Integer> {
                 node.address(),
                 cluster.isEmpty() ? build(node) : cluster + "  " + build(node)));
         node.outOfService().ifPresent(why -> lines.add("  PROBLEM: " + why));
+        long electing =
+                node.shards().stream().filter(StatusCommand::onlyLacksLeader).count();
+        boolean condensed = electing > SHOWN_PER_CODE
+                && status.findings().stream()
+                        .anyMatch(finding -> finding.code() == ClusterFinding.Code.SHARDS_RECOVERING);
+        if (condensed) {
+            lines.add("  " + electing + " replicas wait for a leader, which --json lists");
+        }
         for (ReplicaStatus replica : node.shards()) {
+            if (condensed && onlyLacksLeader(replica)) {
+                continue;
+            }
             lines.add(String.format(
                     Locale.ROOT,
                     "  %-18s %-9s epoch %-5d lsn %-10d %s  %s%s%s%s",
@@ -178,6 +191,12 @@ public final class StatusCommand implements Callable<Integer> {
         if (!node.health().equals(status.monitor())) { // A node that is cut off speaks for itself as well.
             describeHealth(node.health(), about.and(seen -> seen.cause().equals(HealthCause.CUT_OFF.name())), lines);
         }
+    }
+
+    private static boolean onlyLacksLeader(ReplicaStatus replica) {
+        return replica.leader().isEmpty()
+                && !replica.isMultiMaster()
+                && replica.problem().isEmpty();
     }
 
     private static String build(NodeStatus node) {

@@ -53,6 +53,8 @@ record StatusSummary(Census census, ClusterStatus status) {
             Code.REPLICA_SET_ASIDE,
             Code.REPLICA_UNOPENED,
             Code.RESTORE_FENCED,
+            Code.SHARDS_RECOVERING,
+            Code.NODE_STARTING,
             Code.SHARD_AT_RISK,
             Code.SHARD_CREATING,
             Code.SHARD_DOWN,
@@ -96,7 +98,8 @@ record StatusSummary(Census census, ClusterStatus status) {
     }
 
     List<String> problems() {
-        List<String> problems = new ArrayList<>();
+        List<String> problems = new ArrayList<>(messages(Code.SHARDS_RECOVERING));
+        problems.add(some(messages(Code.NODE_STARTING), ""));
         List<String> silent = findings(Code.NODE_DOWN).map(ClusterFinding::node).toList();
         problems.add(some(silent, silent.size() == 1 ? " does not answer" : " do not answer"));
         problems.add(some(messages(Code.POSSIBLE_LOSS, Code.STRIPES_LOST), ""));

@@ -52,7 +52,7 @@ class StatusSummaryTest {
         return status;
     }
 
-    private static ObjectNode down(int node) {
+    static ObjectNode down(int node) {
         return object().put("address", address(node)).put("error", "node at " + address(node) + ": refused");
     }
 

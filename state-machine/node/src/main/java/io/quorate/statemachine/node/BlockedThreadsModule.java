@@ -6,6 +6,7 @@ import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.ThreadWatch;
 import io.quorate.wal.engine.ThreadWatch.Blocked;
@@ -28,10 +29,11 @@ final class BlockedThreadsModule implements NodeModule {
         NodeId self = node.self().node();
         List<ThreadWatch> watches = List.of(
                 node.threads().watch(), node.shards().executors().threads().watch());
+        CpuShortage cpu = node.shards().executors().threads().cpu();
         PeriodicWork.onSharedInstants(
                 node.threads().timer(self + "-watch", Stop.INTERRUPT),
                 "the check for blocked threads",
-                () -> watches.forEach(ThreadWatch::check),
+                () -> watches.forEach(watch -> watch.check(cpu.patience())),
                 ThreadWatch.PERIOD::toMillis);
         node.addFindingsToStatus(() -> findings(
                 self,

@@ -21,10 +21,12 @@ import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.NodeClaims;
 import io.quorate.statemachine.node.watch.NoteSources;
 import io.quorate.statemachine.node.watch.Outbox;
+import io.quorate.statemachine.node.watch.PassingFailures;
 import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
@@ -113,7 +115,9 @@ final class NodeDuties implements NodeModule {
         AddressRecords addresses = new AddressRecords();
         AdminClient nodes = connector.shared();
         nodes.sendAs(node.identity().peer());
-        ShardReconciler reconciler = new ShardReconciler(nodes, threads);
+        ShardReconciler reconciler = new ShardReconciler(nodes, threads, () -> node.host()
+                .map(host -> host.executors().threads().cpu())
+                .orElseGet(CpuShortage::new));
         runner.add("facts", withShards("publish the cluster's facts", served -> parts.operations()
                 .authority()
                 .publish()));
@@ -147,12 +151,18 @@ final class NodeDuties implements NodeModule {
 
     /** The shards may close while the duty uses them, and what it throws then is no fault. */
     private Runnable withShards(String purpose, Consumer<ModuleContext> duty) {
+        PassingFailures passing = new PassingFailures();
         return () -> serving.ifPresent(served -> {
             try {
                 duty.accept(served);
+                passing.succeeded();
             } catch (RuntimeException e) {
                 if (serving.isEmpty()) {
                     log.debug("[{}] stopped serving, and so cannot {}", config.node(), purpose, e);
+                } else if (e instanceof AdminException known
+                        && known.kind().mayPass()
+                        && !passing.failed(System.nanoTime())) {
+                    log.debug("[{}] cannot {} yet", config.node(), purpose, e);
                 } else {
                     log.warn(
                             "[{}] cannot {} now: {}",

@@ -142,6 +142,9 @@ public final class QuorateNode implements AutoCloseable {
 
     private volatile RatisShardHost host;
 
+    /** Holds the shards while they are opened, before {@link #host} is set. */
+    private volatile Optional<ShardHost> starting = Optional.empty();
+
     /** Set while the host starts, and closed before it. */
     private volatile Optional<LineageKeeper> lineage = Optional.empty();
 
@@ -191,6 +194,11 @@ public final class QuorateNode implements AutoCloseable {
         @Override
         public Optional<String> dismissal() {
             return dismissal;
+        }
+
+        @Override
+        public Optional<ShardHost> startingHost() {
+            return starting;
         }
 
         @Override
@@ -538,7 +546,11 @@ public final class QuorateNode implements AutoCloseable {
                 config.tls(),
                 stripes.chunkNodes(),
                 InstantSource.system());
-        host = opening.open(hosting, shards -> services(cluster, shards));
+        try {
+            host = opening.open(hosting, shards -> services(cluster, shards));
+        } finally {
+            starting = Optional.empty();
+        }
         host.shards().onHandedOver(notes::handedOver);
         lineage.ifPresent(keeper -> keeper.start(outbox::record));
         takeover.ifPresent(work -> work.start(host.shards(), outbox, lineage.orElseThrow()));
@@ -550,6 +562,7 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private GrpcServices.Customizer services(ClusterId cluster, RatisShardHost shards) {
+        starting = Optional.of(shards.shards());
         shards.shards().authority().restrict(replica -> claimed.notice());
         keepLineage(cluster, shards.shards());
         ServedNode self = new ServedNode(cluster, identity().peer());

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.transport;
 
+import io.quorate.statemachine.net.silence.PatientChannel;
 import io.quorate.statemachine.transport.EngineMethods.Frame;
 import io.quorate.wal.log.Bytes;
 import java.util.HashMap;
@@ -17,7 +18,8 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Makes calls, on one connection for each address. Streams have other connections, so bulk data does not delay them. After a failure the
- * next call gets a fresh connection, because the old one may be stalled or in gRPC's long backoff. Owned by the transport's thread.
+ * next call gets a fresh connection, because the old one may be stalled or in gRPC's long backoff. A node that is only slow keeps its connection.
+ * Owned by the transport's thread.
  */
 final class OutboundCalls {
     private final Function<String, ManagedChannel> connect;
@@ -82,7 +84,10 @@ final class OutboundCalls {
 
             @Override
             public void onClose(Status status, Metadata trailers) {
-                if (status.getCode() == Status.Code.UNAVAILABLE || status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+                boolean late = status.getCode() == Status.Code.DEADLINE_EXCEEDED;
+                if (late && connection.channel instanceof PatientChannel patient) {
+                    patient.enterIdle();
+                } else if (late || status.getCode() == Status.Code.UNAVAILABLE) {
                     connection.failed = true;
                 }
                 if (!answer.isDone()) {

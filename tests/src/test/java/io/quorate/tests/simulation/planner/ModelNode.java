@@ -53,6 +53,7 @@ final class ModelNode {
     Disk disk = Disk.FAST;
     boolean up;
     boolean paused;
+    boolean shortOfCpu;
     boolean drained;
     boolean refusesReplicas;
     long clockOffset;
@@ -120,7 +121,7 @@ final class ModelNode {
         leadingTicks = meta.leader == this && meta.canLead(this) ? 6 : Math.max(0, leadingTicks - 1);
         if (leadingTicks > 0) {
             PlannerInput known = metadata.orElseThrow();
-            plan(new PlannerInput(known.policy(), known.ledger(), known.cluster(), report));
+            plan(new PlannerInput(known.policy(), known.ledger(), known.cluster(), report, shortOfCpu));
         } else {
             metadata.ifPresent(known -> planner.follow(known.policy(), report.nowMillis()));
             List.copyOf(actions).forEach(ModelAction::interrupt);

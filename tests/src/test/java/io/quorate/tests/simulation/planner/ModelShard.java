@@ -33,6 +33,9 @@ final class ModelShard {
     /** While this is set, replicas keep reporting what they knew before. */
     boolean reportsAreLate;
 
+    /** While this is set, no election ends. */
+    boolean electing;
+
     int copyMillis = 5_000;
     /** Its last leader. In a gossip shard, it is the replica that newcomers copy. */
     ModelNode leader;
@@ -74,7 +77,8 @@ final class ModelShard {
 
     /** A leader with a hung disk keeps sending heartbeats, so no election deposes it. */
     boolean canLead(ModelNode node) {
-        return votes(node)
+        return !electing
+                && votes(node)
                 && !halted.contains(node)
                 && !copying.containsKey(node)
                 && hasQuorum(voters(), node::isLinkedTo);

@@ -405,4 +405,17 @@ class PlannerScenariosTest {
 
         assertThat(cluster.started).isEmpty();
     }
+
+    @Test
+    void leadersAreNotBalancedWhileAnOverloadedClusterStillElects() {
+        cluster.nodes.forEach(node -> node.shortOfCpu = true);
+        orders.electing = true;
+        simulator.runFor(5_000);
+        addShards(6);
+        simulator.runFor(LONG_MILLIS);
+        assertThat(cluster.started).isEmpty();
+
+        orders.electing = false;
+        runUntil(() -> cluster.leads(n1) <= 3);
+    }
 }

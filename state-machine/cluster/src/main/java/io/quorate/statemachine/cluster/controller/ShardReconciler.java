@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecords;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
@@ -13,30 +14,32 @@ import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Peer;
-import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.quorum.VoterSets;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Carries out what the records of the metadata shard ask for, on its leader: gather, one step, note it, again. Every step may be
- * repeated, so that a new leader just goes on. One pass at a time, with several shards at once: each waits for the disks of its members.
+ * repeated, so that a new leader just goes on. Several shards step at once, and a slow step outlasts its pass, so that it delays
+ * no other shard. One thread at a time calls {@link #reconcile}.
  */
 public final class ShardReconciler {
     private static final Logger log = LoggerFactory.getLogger(ShardReconciler.class);
@@ -47,21 +50,38 @@ public final class ShardReconciler {
 
     private static final int SHARDS_AT_ONCE = 8;
 
+    /** How long a pass waits for its steps, and the steps for a node's greeting. */
+    private static final Duration BRIEF_WAIT = Duration.ofSeconds(2);
+
     private final AdminClient nodes;
     private final ExecutorService threads;
     private final SkipReconciler skips;
     private final Complaints complaints = new Complaints();
     private final ShardRecords records = new ShardRecords();
-    /** Nodes that did not answer in this pass: each costs its timeout once, not once for every shard. */
-    private final Map<PeerId, AdminException> silent = new ConcurrentHashMap<>();
+    private final SilentNodes silent;
+    private final Supplier<CpuShortage> cpu;
+
+    /** The keys of the records whose step waits or runs. */
+    private final Set<String> stepping = ConcurrentHashMap.newKeySet();
 
     /** The LSN of the metadata at which a pass last found every shard complete. Reading all records costs too much to repeat it. */
     private volatile long completeAt = -1;
 
-    public ShardReconciler(AdminClient nodes, ThreadOwner owner) {
+    public ShardReconciler(AdminClient nodes, ThreadOwner owner, Supplier<CpuShortage> cpu) {
+        ExecutorService greeters = owner.cachedPool("reconcile-hello", Stop.INTERRUPT);
+        this.cpu = cpu;
+        this.silent = new SilentNodes(
+                peer -> CompletableFuture.supplyAsync(
+                        () -> nodes.call(peer, NodeOps.HELLO, AdminOperation.EMPTY, stretched(STEP_TIMEOUT)), greeters),
+                () -> stretched(BRIEF_WAIT),
+                System::nanoTime);
         this.threads = owner.pool("reconcile-shard", SHARDS_AT_ONCE, Stop.INTERRUPT);
         this.nodes = nodes;
         this.skips = new SkipReconciler(nodes, SKIP_QUESTION, System::nanoTime);
+    }
+
+    private Duration stretched(Duration time) {
+        return time.multipliedBy(cpu.get().patience());
     }
 
     /** One pass over all records. */
@@ -71,34 +91,44 @@ public final class ShardReconciler {
         if (lsn == completeAt) {
             return;
         }
-        silent.clear();
-        List<Callable<Void>> steps = new ArrayList<>();
-        for (ShardRecord record : records.read(metadata)) {
-            if (needsStep(record)) {
-                steps.add(() -> {
-                    tryToAdvance(metadata, record);
-                    return null;
-                });
+        List<ShardRecord> due = records.read(metadata).stream()
+                .filter(ShardReconciler::needsStep)
+                .toList();
+        List<CompletableFuture<Void>> steps = new ArrayList<>();
+        for (ShardRecord record : due) {
+            if (stepping.add(record.key())) {
+                steps.add(begin(metadata, record));
             }
         }
-        doAll(steps);
-        complaints.endPass();
-        completeAt = steps.isEmpty() ? lsn : -1;
+        awaitBriefly(steps);
+        if (stepping.isEmpty()) {
+            complaints.endPass();
+        }
+        completeAt = due.isEmpty() ? lsn : -1;
     }
 
-    private void doAll(List<Callable<Void>> steps) {
-        if (steps.isEmpty()) {
-            return;
-        }
+    private CompletableFuture<Void> begin(MetadataShard metadata, ShardRecord record) {
+        return CompletableFuture.completedFuture(record)
+                .thenAcceptAsync(its -> tryToAdvance(metadata, its), threads)
+                .whenComplete((done, failure) -> {
+                    stepping.remove(record.key());
+                    if (failure != null && !threads.isShutdown()) {
+                        log.warn(
+                                "a step of shard {} failed; it is tried again",
+                                record.descriptor().shard(),
+                                failure);
+                    }
+                });
+    }
 
+    private void awaitBriefly(List<CompletableFuture<Void>> steps) {
         try {
-            for (Future<Void> step : threads.invokeAll(steps)) {
-                step.get();
-            }
+            CompletableFuture.allOf(steps.toArray(CompletableFuture<?>[]::new))
+                    .get(BRIEF_WAIT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        } catch (ExecutionException e) {
-            throw new IllegalStateException(e.getCause().getMessage(), e.getCause());
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("a pass ends before all its steps have succeeded", e);
         }
     }
 
@@ -189,18 +219,7 @@ public final class ShardReconciler {
     }
 
     private <Q, R> R call(Peer peer, AdminOperation<Q, R> operation, Q request) {
-        AdminException before = silent.get(peer.id());
-        if (before != null) {
-            throw before;
-        }
-        try {
-            return nodes.call(peer, operation, request, STEP_TIMEOUT);
-        } catch (AdminException e) {
-            if (e.error().equals(AdminClient.NO_ANSWER) || e.error().equals(AdminClient.UNREACHABLE)) {
-                silent.put(peer.id(), e);
-            }
-            throw e;
-        }
+        return silent.call(peer, () -> nodes.call(peer, operation, request, stretched(STEP_TIMEOUT)));
     }
 
     /** What nodes that were removed from the cluster keep of a shard that is being removed is nobody's any more. */

@@ -145,7 +145,7 @@ public final class AdminClient implements AutoCloseable {
     }
 
     /** Returns whether a call failed because its time ran out, rather than because its connection was refused or broke. */
-    static boolean isTimeout(Throwable failure) {
+    public static boolean isTimeout(Throwable failure) {
         return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
     }
 

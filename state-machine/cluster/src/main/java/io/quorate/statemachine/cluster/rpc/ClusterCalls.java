@@ -21,6 +21,7 @@ import io.quorate.statemachine.cluster.status.ReplicaFitness;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.service.LocalPort;
 import io.quorate.topology.ClusterId;
@@ -51,6 +52,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -60,6 +62,8 @@ import java.util.stream.Collectors;
  */
 public final class ClusterCalls implements AutoCloseable {
     public static final Duration STEP = Duration.ofSeconds(5);
+
+    private static final Duration SLOW_STEP = Duration.ofSeconds(15);
 
     /** Name of the error where no node answers at all, and it is not tried any longer. */
     private static final String NO_NODE = "NO_NODE";
@@ -230,9 +234,13 @@ public final class ClusterCalls implements AutoCloseable {
         return walk(StatusRequest.of(shard));
     }
 
-    /** To the walk, a node of another cluster is one that does not answer. */
     private NodeWalk walk(StatusRequest wanted) {
-        Map<String, CompletableFuture<NodeStatus>> asked = binding.poll(seeds, seed -> askStatus(seed, wanted));
+        return walk(wanted, patience.compareTo(STEP) < 0 ? patience : STEP);
+    }
+
+    /** To the walk, a node of another cluster is one that does not answer. */
+    private NodeWalk walk(StatusRequest wanted, Duration step) {
+        Map<String, CompletableFuture<NodeStatus>> asked = binding.poll(seeds, seed -> askStatus(seed, wanted, step));
         // The first seed to answer may be the one that has missed a newer generation.
         CompletableFuture.allOf(asked.entrySet().stream()
                         .map(seed -> seed.getValue()
@@ -243,12 +251,11 @@ public final class ClusterCalls implements AutoCloseable {
                 .completeOnTimeout(null, SeedPoll.GENERATION_GRACE_NANOS, TimeUnit.NANOSECONDS)
                 .join();
         return new NodeWalk(
-                named, address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted))
+                named, address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted, step))
                         .thenApply(status -> newest.note(binding.checked(address, status.cluster(), status))));
     }
 
-    private CompletableFuture<NodeStatus> askStatus(String address, StatusRequest wanted) {
-        Duration step = patience.compareTo(STEP) < 0 ? patience : STEP;
+    private CompletableFuture<NodeStatus> askStatus(String address, StatusRequest wanted, Duration step) {
         return questions.ask(
                 address + wanted.shard(),
                 address,
@@ -264,27 +271,50 @@ public final class ClusterCalls implements AutoCloseable {
 
     /** Asks every node that can be found. */
     public Census everybody() {
+        return census(walk(), STEP);
+    }
+
+    /**
+     * Asks every node, and asks again with longer timeouts if a node took the call but did not answer it in time.
+     *
+     * @param worthWaiting finds further reasons for that in the first result
+     */
+    public Census everybodyPatiently(Predicate<Census> worthWaiting) {
         NodeWalk walk = walk();
+        Census first = census(walk, STEP);
+        boolean slow = walk.silent().values().stream()
+                .anyMatch(failure -> failure.kind() == AdminError.NO_ANSWER && AdminClient.isTimeout(failure));
+        Duration left = patience.minus(STEP);
+        if (left.compareTo(STEP) <= 0 || !slow && !worthWaiting.test(first)) {
+            return first;
+        }
+        progress.accept("the nodes answer slowly; asking them again");
+        Duration step = left.compareTo(SLOW_STEP) < 0 ? left : SLOW_STEP;
+        return census(walk(StatusRequest.ALL, step), step);
+    }
+
+    private Census census(NodeWalk walk, Duration step) {
         walk.find(starts(), (address, status) -> Optional.empty());
         walk.requirePermission();
         Optional<List<NodeRecord>> nodes =
-                listed(walk, "nodes", NodeOps.LIST, EMPTY).map(NodeOps.Nodes::nodes);
+                listed(walk, "nodes", NodeOps.LIST, EMPTY, step).map(NodeOps.Nodes::nodes);
         walk.find(addresses(nodes), (address, status) -> Optional.empty());
         Optional<List<ShardRecord>> shards = nodes.flatMap(readable ->
-                listed(walk, "shards", ShardOps.LIST, ShardOps.Find.ALL).map(ShardOps.Shards::shards));
+                listed(walk, "shards", ShardOps.LIST, ShardOps.Find.ALL, step).map(ShardOps.Shards::shards));
         List<Census.Silent> silent = new ArrayList<>();
         walk.silent()
                 .forEach((address, failure) -> silent.add(new Census.Silent(
                         address,
                         failure.getMessage(),
                         failure.error().equals(PermissionDeniedException.ERROR),
-                        binding.foreignAt(address).filter(its -> failure.error().equals(AdminBinding.WRONG_CLUSTER)))));
+                        binding.foreignAt(address).filter(its -> failure.error().equals(AdminBinding.WRONG_CLUSTER)),
+                        AdminClient.isTimeout(failure))));
         return new Census(walk.statuses(), silent, nodes, shards);
     }
 
     /** Addresses of all nodes of the cluster's metadata; empty if that cannot be read. */
     private List<String> registered(NodeWalk walk) {
-        return addresses(listed(walk, "nodes", NodeOps.LIST, EMPTY).map(NodeOps.Nodes::nodes));
+        return addresses(listed(walk, "nodes", NodeOps.LIST, EMPTY, STEP).map(NodeOps.Nodes::nodes));
     }
 
     private static List<String> addresses(Optional<List<NodeRecord>> nodes) {
@@ -292,13 +322,13 @@ public final class ClusterCalls implements AutoCloseable {
     }
 
     /** A list of the cluster's metadata, by one question to the leader if the walk has met it; empty if it cannot be read. */
-    private <Q, R> Optional<R> listed(NodeWalk walk, String what, AdminOperation<Q, R> list, Q request) {
+    private <Q, R> Optional<R> listed(NodeWalk walk, String what, AdminOperation<Q, R> list, Q request, Duration step) {
         Optional<ReplicaStatus> metadata = walk.find(List.of(), leaderOf(MetadataShard.ID));
         if (metadata.isEmpty()) {
             return Optional.empty();
         }
         try {
-            return Optional.of(call(metadata.get().address(), list, request, STEP));
+            return Optional.of(call(metadata.get().address(), list, request, step));
         } catch (AdminException unavailable) {
             tell("the cluster's list of " + what + " cannot be read: " + unavailable.getMessage());
             return Optional.empty();

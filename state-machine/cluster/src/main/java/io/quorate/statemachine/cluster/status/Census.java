@@ -20,9 +20,18 @@ public record Census(
         List<Silent> silent,
         Optional<List<NodeRecord>> registered,
         Optional<List<ShardRecord>> shards) {
-    /** A node that gave no status. It may have {@code denied} the caller, or belong to another {@code cluster}. */
+    /** A node that gave no status. It may have {@code denied} the caller, belong to another {@code cluster}, or have {@code timedOut}. */
     public record Silent(
-            String address, String error, @IfSet boolean denied, Optional<ClusterId> cluster) {}
+            String address,
+            String error,
+            @IfSet boolean denied,
+            Optional<ClusterId> cluster,
+            @IfSet boolean timedOut) {
+        /** Describes a node whose call has failed otherwise than by a timeout. */
+        public Silent(String address, String error, boolean denied, Optional<ClusterId> cluster) {
+            this(address, error, denied, cluster, false);
+        }
+    }
 
     public List<NodeStatus> nodes() {
         return List.copyOf(new TreeMap<>(answers).values());

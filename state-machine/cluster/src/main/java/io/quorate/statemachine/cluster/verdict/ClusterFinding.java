@@ -56,12 +56,14 @@ public record ClusterFinding(
     /** The kinds, the worst first. Their names are stable. {@link DefaultActions} has their usual steps, and docs/MONITORING.md explains them. */
     public enum Code {
         NO_CLUSTER(Severity.CRITICAL),
+        SHARDS_RECOVERING(Severity.CRITICAL),
         METADATA_UNAVAILABLE(Severity.CRITICAL),
         SHARD_DOWN(Severity.CRITICAL),
         PRIMARY_FENCED(Severity.CRITICAL),
         POSSIBLE_LOSS(Severity.WARNING),
         STRIPES_LOST(Severity.WARNING),
         NODE_DOWN(Severity.WARNING),
+        NODE_STARTING(Severity.WARNING),
         NODE_NOT_SERVING(Severity.WARNING),
         NODE_MOVED(Severity.WARNING),
         ACCESS_FILE_REJECTED(Severity.WARNING),
@@ -108,6 +110,7 @@ public record ClusterFinding(
         SLOT_INVALIDATED(Severity.NOTICE),
         COMPARISON_SUSPENDED(Severity.NOTICE),
         OBSERVER_UNLISTED(Severity.NOTICE),
+        NODE_OVERLOADED(Severity.NOTICE),
         NODE_SUSPECT(Severity.NOTICE),
         REPLICA_SUSPECT(Severity.NOTICE),
         /** Stands for a code that only a later release knows. The finding has its name and its severity. */

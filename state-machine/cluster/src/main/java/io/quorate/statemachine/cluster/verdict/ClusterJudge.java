@@ -41,6 +41,7 @@ final class ClusterJudge {
     private final Map<String, ShardRecord> records = new TreeMap<>();
     private final Map<Subject, Observation> suspicions = new HashMap<>();
     private final Set<ClusterFinding> findings = new LinkedHashSet<>();
+    private final SlowNodes slow;
     private boolean listsAreCurrent;
 
     /** A replica, or with an empty shard its node. */
@@ -50,6 +51,7 @@ final class ClusterJudge {
         this.census = census;
         this.hasMetadata = hasMetadata;
         this.setAside = census.setAside();
+        this.slow = new SlowNodes(census);
         this.cluster =
                 census.nodes().stream().flatMap(node -> node.cluster().stream()).findFirst();
         census.nodes().stream()
@@ -98,7 +100,7 @@ final class ClusterJudge {
     ClusterStatus judge() {
         if (cluster.isEmpty() && census.registered().isEmpty()) {
             ClusterFinding only = census.answers().isEmpty()
-                    ? new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "no node answers")
+                    ? slow.totalSilence()
                     : census.nodes().stream()
                             .flatMap(node -> node.findings().stream())
                             .map(ClusterFinding::from)
@@ -109,10 +111,9 @@ final class ClusterJudge {
             return new ClusterStatus(cluster, List.of(), List.of(), monitor, List.of(only));
         }
         if (!hasMetadata) {
-            String hint = replicas.containsKey(ShardId.METADATA.value())
-                    ? ""
-                    : ": no node that answers holds it; add one that does to --server";
-            add(Code.METADATA_UNAVAILABLE, "", "", "the cluster's metadata cannot be read" + hint);
+            findings.add(slow.unavailableMetadata(Optional.of(ShardId.METADATA.value())
+                    .filter(replicas::containsKey)
+                    .map(this::conditionOf)));
         }
         List<ClusterStatus.Node> nodes = judgeNodes();
         census.nodes().forEach(this::addReported);
@@ -134,6 +135,7 @@ final class ClusterJudge {
         shards.stream()
                 .filter(shard -> shard.lifecycle() != ShardRecord.State.REMOVING)
                 .forEach(this::judgeShard);
+        slow.explain(shards, findings);
         return new ClusterStatus(
                 cluster,
                 nodes,
@@ -180,7 +182,10 @@ final class ClusterJudge {
             Optional<NodeStatus> status = Optional.ofNullable(serving.get(name));
             if (status.isEmpty()
                     && findings.stream().noneMatch(found -> found.node().equals(name))) {
-                addOfNode(Code.NODE_DOWN, name, address, name + " does not answer");
+                slow.lateNode(name, address)
+                        .ifPresentOrElse(
+                                findings::add,
+                                () -> addOfNode(Code.NODE_DOWN, name, address, name + " does not answer"));
             }
             Optional<Observation> suspicion = status.flatMap(node -> suspicionOf(node.peer(), ""));
             suspicion.ifPresent(seen -> add(Code.NODE_SUSPECT, name, "", name + ": " + seen.reason()));
@@ -402,7 +407,8 @@ final class ClusterJudge {
         } else if (stopped.equals(ShardCondition.FENCED)) {
             add(Code.PRIMARY_FENCED, "", name, name + ": " + stopped);
         } else if (!stopped.isEmpty()) {
-            findings.add(new ClusterFinding(Code.SHARD_DOWN, "", name, name + ": " + stopped, actionsWhileDown(shard)));
+            List<NextAction> actions = slow.stop(shard) ? DefaultActions.ofSlowNodes() : actionsWhileDown(shard);
+            findings.add(new ClusterFinding(Code.SHARD_DOWN, "", name, name + ": " + stopped, actions));
         } else if (!shard.isWhole() && shard.isAtLimit()) {
             add(Code.SHARD_AT_RISK, "", name, name + " stops if it loses another voter");
         }
@@ -437,7 +443,7 @@ final class ClusterJudge {
 
     private void judgeMember(String shard, ShardCondition.Member member) {
         String node = member.node();
-        if (member.replica().isEmpty() && awaitsRepair(node, shard)) {
+        if (member.replica().isEmpty() && (awaitsRepair(node, shard) || slow.isStarting(node))) {
             return;
         }
         if (member.replica().isEmpty()) {

@@ -29,6 +29,20 @@ final class DefaultActions {
 
     private DefaultActions() {}
 
+    /** Returns the steps for a cluster in which every call timed out. */
+    static List<NextAction> ofTimeouts() {
+        return List.of(
+                WAIT,
+                inspect("Check the addresses and the network, and whether the nodes are paused or short of CPU."));
+    }
+
+    /** Returns the steps for whatever only waits for nodes that are overloaded or starting. */
+    static List<NextAction> ofSlowNodes() {
+        return List.of(
+                WAIT.explained("Wait while more shards come to serve. A restart would only repeat the work."),
+                inspect("If that stalls, give the nodes more CPU or less load, and read their logs."));
+    }
+
     /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
     static List<NextAction> ofUnnamedNode(Code code, String address) {
         return code == Code.NODE_DOWN
@@ -89,6 +103,9 @@ final class DefaultActions {
     static List<NextAction> of(Code code, String node, String shard) {
         return switch (code) {
             case NO_CLUSTER -> List.of(run("init").explained("If the nodes are new, form a cluster."));
+            case SHARDS_RECOVERING -> ofSlowNodes();
+            case NODE_STARTING -> List.of(WAIT, inspect("If it opens no further replicas, read its log."));
+            case NODE_OVERLOADED -> List.of(WAIT, inspect("Give the node more CPU, or fewer shards."));
             case METADATA_UNAVAILABLE ->
                 List.of(
                         WAIT.explained("Check the addresses, start a majority of the voters of meta, and wait."),

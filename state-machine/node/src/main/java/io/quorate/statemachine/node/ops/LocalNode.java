@@ -24,6 +24,11 @@ public interface LocalNode {
     /** Its shards, once it is part of a cluster, and as long as it was not dismissed. */
     Optional<ShardHost> host();
 
+    /** Returns its shards while its port is open and it is still opening replicas. */
+    default Optional<ShardHost> startingHost() {
+        return Optional.empty();
+    }
+
     /** Why it serves nothing any more: its cluster removed it, or has another process with its identity. */
     Optional<String> dismissal();
 

@@ -80,11 +80,13 @@ final class StatusOperation {
         return () -> sources.remove(source);
     }
 
-    private List<ReportedFinding> findings(StatusRequest request) {
+    private List<ReportedFinding> findings(StatusRequest request, List<ReplicaStatus> replicas) {
         Stream<ClusterFinding> room =
                 node.host().flatMap(host -> RoomFindings.of(node.identity().node(), host)).stream();
 
-        return Stream.concat(sources.stream().flatMap(source -> source.get().stream()), room)
+        return Stream.concat(
+                        sources.stream().flatMap(source -> source.get().stream()),
+                        Stream.concat(room, LoadFindings.of(node, replicas)))
                 .flatMap(finding -> request.readsSeverity()
                         ? Stream.of(finding.toReport())
                         : EarlierCallers.report(finding).stream())
@@ -135,7 +137,7 @@ final class StatusOperation {
                 request.brief().flatMap(brief -> usage.get()),
                 Optional.of(BuildInfo.CURRENT.release()),
                 Optional.of(BuildInfo.CURRENT.commit()),
-                all ? findings(request) : List.of());
+                all ? findings(request, replicas) : List.of());
     }
 
     /** Names the members of the replicas that the reply leaves out, and of the named shards that this node does not serve. */

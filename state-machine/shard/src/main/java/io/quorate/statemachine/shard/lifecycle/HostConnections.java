@@ -24,8 +24,8 @@ record HostConnections(GrpcPeerCalls peers, EngineTransport transport, ControlSt
         ControlStreams control =
                 new ControlStreams(settings.cluster(), settings.connect(), executors.scheduler(), executors.workers());
         return new HostConnections(
-                new GrpcPeerCalls(
-                        settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses, Optional.of(control)),
+                new GrpcPeerCalls(settings.cluster(), PEER_TIMEOUT, settings.connect(), addresses, Optional.of(control))
+                        .allowFor(executors.threads().cpu()),
                 new EngineTransport(settings.cluster(), settings.connect(), executors.threads()),
                 control);
     }

@@ -16,6 +16,8 @@ import java.util.concurrent.ThreadFactory;
 final class OpeningOrder {
     private final Set<ShardId> unopened = ConcurrentHashMap.newKeySet();
 
+    private volatile int expected;
+
     // Guarded by this.
     private final Set<ShardId> wanted = new LinkedHashSet<>();
     private final Map<ShardId, ParallelSteps.Step> waiting = new LinkedHashMap<>();
@@ -23,6 +25,12 @@ final class OpeningOrder {
     /** Notes a stored shard, before the node's port opens. */
     void expect(ShardId shard) {
         unopened.add(shard);
+        expected = unopened.size();
+    }
+
+    /** Returns how many shards the start has found. */
+    int expected() {
+        return expected;
     }
 
     /** Returns true if the start may still open the shard, and then lets it go ahead of the others. */

@@ -162,6 +162,11 @@ public final class ServedReplicas {
         }
     }
 
+    /** Returns how many shards the data directory held when the node started. */
+    public int storedAtStart() {
+        return openings.expected();
+    }
+
     OpeningOrder openings() {
         return openings;
     }

@@ -52,7 +52,9 @@ final class StandstillWatch {
                 Math.min(extent.committed(), extent.logged()),
                 shard.state().appliedIndex().value());
         backlog = seen.committed() > seen.applied();
-        Optional<ProgressWatch.Finding> now = shard.isClosed() ? Optional.empty() : progress.look(nowNanos, seen);
+        int patience = shard.node().executors().threads().cpu().patience();
+        Optional<ProgressWatch.Finding> now =
+                shard.isClosed() ? Optional.empty() : progress.look(nowNanos, seen, patience);
         Optional<ProgressWatch.Finding> before = health.standsStill(now);
         Optional<Standstill> what = now.map(ProgressWatch.Finding::what);
         String name = shard.node().self() + "/" + shard.descriptor().shard();

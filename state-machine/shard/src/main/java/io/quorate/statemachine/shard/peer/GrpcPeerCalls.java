@@ -7,6 +7,7 @@ import io.quorate.topology.ClusterId;
 import io.quorate.topology.Incarnation;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
@@ -99,6 +100,7 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
     private final ClusterId cluster;
     private final Duration timeout;
+    private volatile CpuShortage cpu = new CpuShortage();
     private final AddressBook book;
     private final Optional<ControlStreams> control;
     private final Function<String, ManagedChannel> connect;
@@ -137,6 +139,16 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
         this.cluster = cluster;
         this.timeout = timeout;
         this.connect = connect;
+    }
+
+    /** Lets the timeouts of all later calls grow while this node is short of CPU. */
+    public GrpcPeerCalls allowFor(CpuShortage shortage) {
+        cpu = shortage;
+        return this;
+    }
+
+    private Duration stretched(Duration within) {
+        return within.multipliedBy(cpu.slowdown());
     }
 
     @Override
@@ -252,7 +264,7 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
 
     private CompletableFuture<long[]> call(Peer peer, PeerMessage.Operation operation, UUID group, long index) {
         byte[] request = PeerMessage.encode(new PeerMessage.Call(operation, cluster, group, index));
-        return call(CALL, channelTo(peer), request, timeout).thenApply(PeerMessage::decodeAnswer);
+        return call(CALL, channelTo(peer), request, stretched(timeout)).thenApply(PeerMessage::decodeAnswer);
     }
 
     private Channel channelTo(Peer peer) {
@@ -285,8 +297,8 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
             String address, String route, MethodDescriptor<byte[], byte[]> method, byte[] request, Duration within) {
         ControlStreams.UnaryCall unary =
                 left -> call(method, channelTo(address), request, left).thenApply(Bytes::wrap);
-        return control.map(streams -> streams.call(address, route, Bytes.wrap(request), within, unary))
-                .orElseGet(() -> unary.make(within))
+        return control.map(streams -> streams.call(address, route, Bytes.wrap(request), stretched(within), unary))
+                .orElseGet(() -> unary.make(stretched(within)))
                 .thenApply(Bytes::toArray);
     }
 

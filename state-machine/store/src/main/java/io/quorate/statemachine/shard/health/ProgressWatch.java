@@ -47,7 +47,12 @@ public final class ProgressWatch {
 
     /** Empty if both move, or have nothing to do. */
     public Optional<Finding> look(long nowNanos, Progress now) {
-        long step = looked ? Math.min(nowNanos - lastNanos, LONGEST_STEP.toNanos()) : 0;
+        return look(nowNanos, now, 1);
+    }
+
+    /** The same on a node that may be short of CPU, where the time since the last call is divided by {@code patience}. */
+    public Optional<Finding> look(long nowNanos, Progress now, int patience) {
+        long step = looked ? Math.min(nowNanos - lastNanos, LONGEST_STEP.toNanos()) / patience : 0;
         looked = true;
         lastNanos = nowNanos;
         boolean logStands = log.isTooLong(step, now.flushed(), now.logged());

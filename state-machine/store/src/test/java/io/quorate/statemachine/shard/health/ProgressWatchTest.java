@@ -81,4 +81,16 @@ class ProgressWatchTest {
                 .asString()
                 .contains("up to 9 wait", "behind 7", "10 s", "look at the disk");
     }
+
+    @Test
+    void aNodeThatIsShortOfCpuIsBlamedLaterButStillBlamed() {
+        Progress waiting = new Progress(9, 9, 9, 7);
+        for (; seconds <= 50; seconds++) {
+            assertThat(watch.look(Duration.ofSeconds(seconds).toNanos(), waiting, 5))
+                    .isEmpty();
+        }
+
+        assertThat(watch.look(Duration.ofSeconds(seconds).toNanos(), waiting, 5))
+                .isPresent();
+    }
 }

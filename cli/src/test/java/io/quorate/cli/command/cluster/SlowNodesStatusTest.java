@@ -1,0 +1,83 @@
+package io.quorate.cli.command.cluster;
+
+import static io.quorate.cli.command.cluster.StatusSummaryTest.down;
+import static io.quorate.cli.command.cluster.StatusSummaryTest.of;
+import static io.quorate.cli.command.cluster.StatusSummaryTest.record;
+import static io.quorate.cli.command.cluster.StatusSummaryTest.registered;
+import static io.quorate.cli.command.cluster.StatusSummaryTest.replica;
+import static io.quorate.cli.command.cluster.StatusSummaryTest.shards;
+import static io.quorate.cli.command.cluster.StatusSummaryTest.up;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+class SlowNodesStatusTest {
+    private static ObjectNode reporting(ObjectNode node, Code code) {
+        ClusterFinding finding = new ClusterFinding(code, node.get("node").asText(), "", code.toString());
+        node.putArray("findings").add(AdminJson.<ObjectNode>write(finding.toReport()));
+        return node;
+    }
+
+    private static ObjectNode overloaded(int node, int leaderOfOrders) {
+        return reporting(
+                up(node, replica("meta", node, 1), replica("orders", node, leaderOfOrders)), Code.NODE_OVERLOADED);
+    }
+
+    private static StatusSummary ofTwoShards(ObjectNode... nodes) {
+        return of(
+                registered(1, 2, 3),
+                shards(record("meta", "ACTIVE", 1, 2, 3), record("orders", "ACTIVE", 1, 2, 3)),
+                nodes);
+    }
+
+    private static List<String> advisedCommands(StatusSummary summary) {
+        return summary.status().findings().stream()
+                .flatMap(finding -> finding.actions().stream())
+                .flatMap(action -> action.command().stream().limit(1))
+                .toList();
+    }
+
+    @Test
+    void overloadIsReportedOnlyIfItExplainsSomething() {
+        assertThat(ofTwoShards(overloaded(1, 1), overloaded(2, 1), overloaded(3, 1))
+                        .status()
+                        .findings())
+                .isEmpty();
+
+        StatusSummary electing = ofTwoShards(overloaded(1, 0), overloaded(2, 0), overloaded(3, 0));
+
+        assertThat(electing.problems().get(0))
+                .isEqualTo("1 of 2 shards serve, and 1 waits for slow nodes (overloaded: n1, n2, n3)");
+        assertThat(electing.messages(Code.NODE_OVERLOADED)).hasSize(3);
+        assertThat(advisedCommands(electing)).isEmpty();
+    }
+
+    @Test
+    void nodesThatAreStartingOrLateAreNotGivenUp() {
+        StatusSummary summary = of(
+                Optional.empty(),
+                Optional.empty(),
+                overloaded(1, 0),
+                reporting(up(2), Code.NODE_STARTING),
+                down(3).put("timedOut", true));
+
+        assertThat(summary.messages(Code.METADATA_UNAVAILABLE, Code.NODE_STARTING, Code.NODE_DOWN))
+                .hasSize(3);
+        assertThat(advisedCommands(summary)).isEmpty();
+    }
+
+    @Test
+    void aMajorityThatIsDownStillNeedsARecovery() {
+        assertThat(advisedCommands(ofTwoShards(overloaded(1, 0), down(2), down(3))))
+                .contains("recover", "nodes");
+        assertThat(advisedCommands(ofTwoShards(
+                        up(1, replica("orders", 1, 0)), down(2).put("timedOut", true), down(3).put("timedOut", true))))
+                .contains("recover", "nodes");
+    }
+}

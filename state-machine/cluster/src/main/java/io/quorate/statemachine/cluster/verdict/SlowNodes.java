@@ -1,0 +1,153 @@
+package io.quorate.statemachine.cluster.verdict;
+
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.status.Census;
+import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.cluster.verdict.ShardCondition.Member;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Tells the nodes that are only slow from those that may be lost, so that no finding advises giving them up. Pure. */
+public final class SlowNodes {
+    private final boolean onlyTimeouts;
+    private final Set<String> overloaded;
+    private final Set<String> starting;
+
+    /** The addresses whose status came too late, although there is a sign that their nodes run. */
+    private final Set<String> late;
+
+    SlowNodes(Census census) {
+        this.onlyTimeouts =
+                !census.silent().isEmpty() && census.silent().stream().allMatch(Census.Silent::timedOut);
+        this.overloaded = reporting(census, Code.NODE_OVERLOADED);
+        this.starting = reporting(census, Code.NODE_STARTING);
+        this.late = census.silent().stream()
+                .filter(Census.Silent::timedOut)
+                .map(Census.Silent::address)
+                .filter(address -> !overloaded.isEmpty() || answersPolls(census, address))
+                .collect(Collectors.toSet());
+    }
+
+    private static Set<String> reporting(Census census, Code code) {
+        return census.nodes().stream()
+                .filter(node -> node.findings().stream()
+                        .anyMatch(finding -> ClusterFinding.from(finding).code() == code))
+                .map(node -> node.node().value())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static boolean answersPolls(Census census, String address) {
+        return census.nodes().stream()
+                .map(NodeStatus::health)
+                .flatMap(Optional::stream)
+                .flatMap(monitor -> monitor.nodes().stream())
+                .anyMatch(seen -> seen.address().equals(Optional.of(address))
+                        && seen.answers().orElse(false));
+    }
+
+    /** Returns whether a census would learn more if it waited longer for its answers. */
+    public static boolean deserveMoreTime(Census census) {
+        SlowNodes slow = new SlowNodes(census);
+        return !slow.late.isEmpty()
+                || !slow.overloaded.isEmpty() && census.shards().isEmpty();
+    }
+
+    boolean isStarting(String node) {
+        return starting.contains(node);
+    }
+
+    /** Returns the finding for a cluster in which no node answers. */
+    ClusterFinding totalSilence() {
+        ClusterFinding finding = new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "no node answers");
+        return onlyTimeouts ? finding.withActions(DefaultActions.ofTimeouts()) : finding;
+    }
+
+    /** @param metadata empty if no node that answers reports a replica of it */
+    ClusterFinding unavailableMetadata(Optional<ShardCondition> metadata) {
+        boolean waits = metadata.map(this::delay).orElse(!starting.isEmpty() || !late.isEmpty());
+        String hint =
+                metadata.isPresent() || waits ? "" : ": no node that answers holds it; add one that does to --server";
+        ClusterFinding finding =
+                new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "the cluster's metadata cannot be read" + hint);
+        return waits ? finding.withActions(DefaultActions.ofSlowNodes()) : finding;
+    }
+
+    /** Returns the finding for a silent node, if it is only late. */
+    Optional<ClusterFinding> lateNode(String name, String address) {
+        return Optional.of(address)
+                .filter(late::contains)
+                .map(any -> new ClusterFinding(
+                        Code.NODE_DOWN, name, "", name + " does not answer in time", DefaultActions.ofSlowNodes()));
+    }
+
+    /** Returns whether a shard takes no writes only because it waits for slow nodes. */
+    boolean stop(ShardCondition shard) {
+        return shard.lifecycle() == ShardRecord.State.ACTIVE
+                && shard.stoppedBy()
+                        .filter(Set.of(ShardCondition.NO_LEADER, ShardCondition.NO_MAJORITY)::contains)
+                        .isPresent()
+                && delay(shard);
+    }
+
+    /** Adds how far a recovery has come. A busy cluster that works is no news, so overload stays only beside what it explains. */
+    void explain(List<ShardCondition> shards, Set<ClusterFinding> findings) {
+        List<ShardCondition> present = shards.stream()
+                .filter(shard -> shard.lifecycle() != ShardRecord.State.REMOVING)
+                .toList();
+        long delayed = present.stream().filter(this::stop).count();
+        if (delayed > 0) {
+            long serving = present.stream()
+                    .filter(shard -> shard.stoppedBy().isEmpty())
+                    .count();
+            findings.add(progress(serving, delayed, present.size()));
+        }
+        boolean explains = findings.stream()
+                .anyMatch(finding -> finding.code() == Code.NODE_STARTING
+                        || finding.code() == Code.REPLICA_BEHIND
+                        || finding.actions().equals(DefaultActions.ofSlowNodes()));
+        findings.removeIf(finding -> finding.code() == Code.NODE_OVERLOADED && !explains);
+    }
+
+    private boolean hidesReplica(Member member) {
+        return isStarting(member.node())
+                || !member.nodeAnswers() && late.contains(member.peer().address());
+    }
+
+    /** Returns whether a shard has enough voters that work or will work, and some of them are on slow nodes. */
+    private boolean delay(ShardCondition shard) {
+        List<Member> voters = shard.members().stream()
+                .filter(member -> member.peer().role().votes())
+                .toList();
+        Predicate<Member> able = member -> hidesReplica(member)
+                || member.works() && !member.replica().orElseThrow().peers().isEmpty();
+        return voters.stream().filter(able).count() > voters.size() / 2
+                && voters.stream()
+                        .filter(able)
+                        .anyMatch(member -> hidesReplica(member) || overloaded.contains(member.node()));
+    }
+
+    private ClusterFinding progress(long serving, long delayed, int shards) {
+        List<String> causes = new ArrayList<>();
+        if (!overloaded.isEmpty()) {
+            causes.add("overloaded: " + String.join(", ", overloaded));
+        }
+        if (!starting.isEmpty()) {
+            causes.add("starting: " + String.join(", ", starting));
+        }
+        if (!late.isEmpty()) {
+            causes.add("answering late: " + String.join(", ", new TreeSet<>(late)));
+        }
+        return new ClusterFinding(
+                Code.SHARDS_RECOVERING,
+                "",
+                "",
+                serving + " of " + shards + " shards serve, and " + delayed + (delayed == 1 ? " waits" : " wait")
+                        + " for slow nodes (" + String.join("; ", causes) + ")");
+    }
+}
