@@ -45,6 +45,11 @@ public final class AdminConnector implements AutoCloseable {
         return new ClusterCalls(client, seeds, timeout, timeout, progress);
     }
 
+    /** As {@link #open}, but over the shared connections, for calls that are repeated often. Closing it leaves them open. */
+    public ClusterCalls openShared(List<String> seeds, Duration timeout, Consumer<String> progress) {
+        return new ClusterCalls(shared(), seeds, timeout, timeout, progress);
+    }
+
     /** Closes the shared connections. */
     @Override
     public void close() {

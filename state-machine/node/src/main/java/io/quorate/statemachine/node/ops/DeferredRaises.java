@@ -81,8 +81,7 @@ public final class DeferredRaises {
 
     /** Returns whether nothing is left to do. */
     private boolean tryToRaise(ShardDescriptor shard, DeferredRaise raise) {
-        try (ClusterCalls calls = new ClusterCalls(
-                connector.shared(), List.of(node.address()), ClusterCalls.STEP, ClusterCalls.STEP, log::debug)) {
+        try (ClusterCalls calls = connector.openShared(List.of(node.address()), ClusterCalls.STEP, log::debug)) {
             calls.binding().bind(shard.cluster());
             ReplicaStatus leader = ClusterCalls.ready(calls.locateLeader(shard));
             Versions survey = calls.call(leader.address(), LogOps.VERSIONS, new LogOps.Of(shard.shard()));

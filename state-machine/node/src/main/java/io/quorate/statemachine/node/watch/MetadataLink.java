@@ -100,7 +100,7 @@ public final class MetadataLink implements Outbox.Metadata {
 
     @Override
     public <Q, R> R call(AdminOperation<Q, R> operation, Q request) {
-        try (ClusterCalls calls = new ClusterCalls(connector.shared(), List.of(), TIMEOUT, TIMEOUT, log::debug)) {
+        try (ClusterCalls calls = connector.openShared(List.of(), TIMEOUT, log::debug)) {
             bind(calls);
             return calls.call(leader.orElseThrow(), operation, request, TIMEOUT);
         }
