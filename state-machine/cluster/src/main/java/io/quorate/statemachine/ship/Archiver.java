@@ -21,7 +21,6 @@ import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.retry.Backoff;
-import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedState.Copy;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -141,10 +140,6 @@ final class Archiver extends RetryingSender {
         requests.failed(problem.orElseThrow());
     }
 
-    private LogHistory history() {
-        return source.shard().shipping().standing().history();
-    }
-
     /** Goes on where the archive ends, until something fails or somebody else writes there. */
     private void archive() throws IOException {
         source.checkLeads();
@@ -191,7 +186,7 @@ final class Archiver extends RetryingSender {
             source.checkLeads();
             upkeep.publish(archive.manifest());
             oldestBase = archive.manifest().oldestBase();
-            Optional<Gathered> gathered = gather(archive, next);
+            Optional<GatheredEntries> gathered = gather(archive, next);
             config.checkArchivePlace(target.place());
             if (gathered.isPresent() && !gathered.get().isEmpty()) {
                 if (!write(archive, gathered.get())) {
@@ -222,7 +217,7 @@ final class Archiver extends RetryingSender {
     }
 
     /** Follows the write of what was gathered: tells those who wait for it, and ends if nothing more is to be written. */
-    private void settle(Archive archive, Gathered gathered) throws IOException {
+    private void settle(Archive archive, GatheredEntries gathered) throws IOException {
         if (closed || archive.manifest().version() == 0) {
             if (gathered.stopped || leaving.isPresent()) {
                 closed = true;
@@ -265,29 +260,9 @@ final class Archiver extends RetryingSender {
         return archived > 0 || begun.get();
     }
 
-    /** Records for one object. */
-    private static final class Gathered {
-        private final ByteArrayOutputStream records = new ByteArrayOutputStream();
-        private Optional<LogEntry> first = Optional.empty();
-        private Optional<LogEntry> last = Optional.empty();
-        private Lsn next;
-        private long worthConfirming;
-        private long askedNanos;
-        /** Whether the next entry drops, pauses or invalidates the slot. */
-        private boolean stopped;
-
-        Gathered(Lsn next) {
-            this.next = next;
-        }
-
-        boolean isEmpty() {
-            return last.isEmpty();
-        }
-    }
-
     /** Waits for entries, and for some time for more of them. Empty if the log does not reach back that far. */
-    private Optional<Gathered> gather(Archive archive, Lsn from) throws IOException {
-        Gathered gathered = new Gathered(from);
+    private Optional<GatheredEntries> gather(Archive archive, Lsn from) throws IOException {
+        GatheredEntries gathered = new GatheredEntries(from);
         Lsn end = source.shard().status().applied(); // what is there already shares an object, however urgent
         long begin = System.nanoTime();
         while (!closed && gathered.records.size() < OBJECT_BYTES) {
@@ -314,19 +289,20 @@ final class Archiver extends RetryingSender {
             }
             check(archive);
         }
-        return Optional.of(closed ? new Gathered(from) : gathered);
+        return Optional.of(closed ? new GatheredEntries(from) : gathered);
     }
 
-    private boolean endsGathering(Gathered gathered, ArchiveManifest manifest, boolean caughtUp) {
+    private boolean endsGathering(GatheredEntries gathered, ArchiveManifest manifest, boolean caughtUp) {
         // Until the first manifest is confirmed, any empty directory passes for the archive.
         return gathered.stopped
                 || hasLeftBefore(gathered.next)
+                || caughtUp && gathered.hasDrop
                 || !gathered.isEmpty() && (isDemotedBefore(gathered.next) || caughtUp && manifest.version() == 0)
                 || caughtUp && !isHurried() && (lacksUpgradedState(manifest) || upkeep.isRepairDue());
     }
 
     /** Returns false if the log cannot be read from there. A leader that is deposed keeps what it has read, because it may have no successor. */
-    private boolean readInto(Gathered gathered, Archive archive) throws IOException {
+    private boolean readInto(GatheredEntries gathered, Archive archive) throws IOException {
         long asked = System.nanoTime();
         try {
             source.checkLeads();
@@ -346,17 +322,12 @@ final class Archiver extends RetryingSender {
         }
     }
 
-    private void add(List<LogEntry> read, Gathered gathered, Archive archive, long askedNanos) throws IOException {
+    private void add(List<LogEntry> read, GatheredEntries gathered, Archive archive, long askedNanos)
+            throws IOException {
         List<LogEntry> entries = source.beforeStop(read);
         if (!entries.isEmpty()) {
             date(archive, entries);
-            Bytes payload = source.encode(0, entries, target.compression());
-            LogRecord.sessionless(EntryKind.SHIPPED, payload).encoded().writeTo(gathered.records);
-            gathered.first = gathered.first.or(() -> Optional.of(entries.get(0)));
-            gathered.last = Optional.of(entries.get(entries.size() - 1));
-            gathered.askedNanos = askedNanos;
-            gathered.worthConfirming = SlotSource.worthConfirming(entries, gathered.worthConfirming);
-            gathered.next = gathered.last.get().lsn().next();
+            gathered.add(entries, source.encode(0, entries, target.compression()), askedNanos);
         }
         gathered.stopped = entries.size() < read.size();
         if (!read.isEmpty()) {
@@ -410,21 +381,15 @@ final class Archiver extends RetryingSender {
         return Long.toHexString(random.nextLong());
     }
 
-    private boolean write(Archive archive, Gathered gathered) throws IOException {
-        LogEntry first = gathered.first.orElseThrow();
-        LogEntry last = gathered.last.orElseThrow();
-        Archive.PieceWriter writer = archive.begin(Kind.LOG, logPieceName(first.lsn()));
+    private boolean write(Archive archive, GatheredEntries gathered) throws IOException {
+        Archive.PieceWriter writer = archive.begin(Kind.LOG, logPieceName(gathered.from));
         writer.put(Bytes.wrap(gathered.records.toByteArray()));
         bytes += gathered.records.size();
-        boolean written = writer.finish(new Archive.Content(
-                first.lsn(),
-                last.lsn(),
-                first.timestampMillis(),
-                last.timestampMillis(),
-                history().upTo(last.lsn())));
+        boolean written = writer.finish(
+                gathered.content(source.shard().shipping().standing().history()));
         if (written) {
             evenNanos = gathered.askedNanos;
-            archived = last.lsn().value();
+            archived = gathered.next.value() - 1;
             if (endNoted) {
                 archive.forgetEnds();
                 endNoted = false;

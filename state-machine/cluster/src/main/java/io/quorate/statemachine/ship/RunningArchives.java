@@ -9,6 +9,7 @@ import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.ReadAllowance;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.slot.Slot;
 import java.io.IOException;
@@ -38,7 +39,7 @@ public final class RunningArchives {
             RejectReason.ARCHIVE_BEHIND, "the shard's archive is being completed, because the shard or its node ends");
 
     /** An archive that is written, but cannot restore all that it should. */
-    public record Damaged(ShardId shard, String slot, String place, boolean demoted, ArchiveDamage damage) {}
+    public record Damaged(ShardId shard, String slot, String place, Standing standing, ArchiveDamage damage) {}
 
     final ReadAllowance allowance = new ReadAllowance();
 
@@ -93,7 +94,7 @@ public final class RunningArchives {
                                 archiver.source.shard().descriptor().shard(),
                                 archiver.source.slot(),
                                 ArchiveTarget.parse(archiver.source.target()).place(),
-                                archiver.source.shard().shipping().standing().standby(),
+                                archiver.source.shard().shipping().standing(),
                                 damage)))
                 .toList();
     }

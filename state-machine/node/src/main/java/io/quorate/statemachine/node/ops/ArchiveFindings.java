@@ -26,11 +26,15 @@ final class ArchiveFindings {
             actions.add(NextAction.WAIT);
         }
         actions.add(NextAction.inspect("Check the storage, and put the objects back if you have a copy of them."));
-        if (archive.slot().equals("archive") && !archive.demoted()) {
+        boolean demoted = archive.standing().standby(); // Its slots cannot be changed.
+        if (archive.standing().succeeded()) {
+            actions.add(NextAction.giveUp("shards", "remove", shard)
+                    .explained("If you cannot, remove this shard, whose successors take the writes."));
+        } else if (archive.slot().equals("archive") && !demoted) {
             actions.add(NextAction.run("archive", "stop", shard)
                     .explained("If you cannot, end this archive. It still restores its other entries."));
             actions.add(NextAction.run("archive", "start", shard, "{place}").explained("Begin a new one."));
-        } else if (!archive.demoted()) {
+        } else if (!demoted) {
             actions.add(NextAction.run("slots", "drop", shard, archive.slot())
                     .explained("If you cannot, end this archive, and begin one at a new place."));
         }
