@@ -11,6 +11,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.Main;
+import io.quorate.cli.command.support.ClusterOptions;
 import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.FindingsText;
@@ -22,6 +24,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class StatusAdviceTest {
+    @Test
+    void theCommandsRepeatTheConnectionThatTheStatusWasGiven() {
+        String[] words = {"status", "-s", "a:1,b:1", "--tls-ca", "ca.pem", "--token-file=token", "--timeout", "1s"};
+        ClusterOptions options = (ClusterOptions) Main.commandLineFor(words)
+                .parseArgs(words)
+                .subcommand()
+                .commandSpec()
+                .mixins()
+                .get("cluster")
+                .userObject();
+
+        assertThat(options.advice())
+                .isEqualTo(new Advice(List.of("a:1", "b:1"), List.of("--tls-ca", "ca.pem", "--token-file", "token")));
+    }
+
     @Test
     void aShardThatIsDownWithDamageIsRebuiltBeforeNodesAreDeclaredLost() throws IOException {
         ClusterFinding down = with("", "`shards`:[],`damaged`:{`orders`:`x`}")
