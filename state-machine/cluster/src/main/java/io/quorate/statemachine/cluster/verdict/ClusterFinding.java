@@ -95,6 +95,7 @@ public record ClusterFinding(
         ARBITER_PROBLEM(Severity.WARNING),
         TIMELINES_LOW(Severity.WARNING),
         RESTORE_FENCED(Severity.WARNING),
+        RESTORE_UNFINISHED(Severity.WARNING),
         INIT_UNFINISHED(Severity.WARNING),
         HANDOVER_UNFINISHED(Severity.WARNING),
         REJOIN_UNFINISHED(Severity.WARNING),

@@ -402,8 +402,16 @@ final class ClusterJudge {
     private void judgeShard(ShardCondition shard) {
         String name = shard.name();
         String stopped = shard.stoppedBy().orElse("");
+        Optional<ShardRecord> restored = Optional.ofNullable(records.get(name))
+                .filter(record -> record.firstState().isPresent()
+                        && findings.stream().anyMatch(finding -> finding.code() == Code.RESTORE_UNFINISHED));
+        if (restored.filter(ShardRecord::awaitsState).isPresent()) {
+            return; // Its members are not meant to have it yet, and the finding of its restore says what to do.
+        }
         if (!stopped.isEmpty() && shard.lifecycle() == ShardRecord.State.CREATING) {
-            add(Code.SHARD_CREATING, "", name, name + ": being created");
+            if (restored.isEmpty()) {
+                add(Code.SHARD_CREATING, "", name, name + ": being created");
+            }
         } else if (stopped.equals(ShardCondition.FENCED)) {
             add(Code.PRIMARY_FENCED, "", name, name + ": " + stopped);
         } else if (!stopped.isEmpty()) {

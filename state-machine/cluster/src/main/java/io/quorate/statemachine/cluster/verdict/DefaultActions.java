@@ -224,6 +224,12 @@ final class DefaultActions {
                                 .explained("If the command has ended, repeat it."));
             case HANDOVER_UNFINISHED ->
                 List.of(WAIT, inspect("Repeat the split or the switchover, or add --abort to it."));
+            case RESTORE_UNFINISHED ->
+                List.of(
+                        WAIT.explained("Wait while the restore runs."),
+                        run("restore", shard, "--archive", "{source}", "--resume")
+                                .explained("If it has stopped, repeat it."),
+                        run("restore", shard, "--abort").explained("If it cannot finish, abort it."));
             case REJOIN_UNFINISHED -> List.of(WAIT, run("standby", "rejoin", shard, "--save", "{file}"));
             case OPERATION_RUNNING ->
                 List.of(

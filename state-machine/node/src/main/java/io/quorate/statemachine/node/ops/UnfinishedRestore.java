@@ -77,12 +77,15 @@ record UnfinishedRestore(List<Mark> marks) {
         String first = marks.get(0).shard().value();
         String names = shards().stream().limit(MAX_NAMED).map(ShardId::value).collect(Collectors.joining(", "))
                 + (marks.size() > MAX_NAMED ? " and " + (marks.size() - MAX_NAMED) + " more" : "");
-        List<NextAction> actions = List.of(
-                NextAction.WAIT.explained("Wait while the restore runs."),
-                NextAction.run(command().toArray(String[]::new)).explained("If it has stopped, repeat it."),
-                NextAction.run("restore", first, "--abort").explained("If it cannot finish, abort it."));
+        List<NextAction> actions = new ClusterFinding(Code.RESTORE_UNFINISHED, "", first, "")
+                .actions().stream()
+                        .map(action -> action.command().contains("--resume")
+                                ? NextAction.run(command().toArray(String[]::new))
+                                        .explained(action.text())
+                                : action)
+                        .toList();
         return new ClusterFinding(
-                Code.OPERATION_RUNNING,
+                Code.RESTORE_UNFINISHED,
                 "",
                 marks.size() == 1 ? first : "",
                 "the restore of " + (marks.size() == 1 ? "shard " : "shards ") + names + " has not finished",
