@@ -35,6 +35,10 @@ record Answer(CommandRun run) {
         return json().required(field).asLong();
     }
 
+    boolean flag(String field) {
+        return json().required(field).asBoolean();
+    }
+
     List<String> warnings() {
         List<String> lines = new ArrayList<>();
         json().path("warnings").forEach(line -> lines.add(line.asText()));

@@ -90,6 +90,51 @@ class MirrorContractTest extends CopyContract {
         assertThat(mirror.keys()).containsAll(keys);
     }
 
+    @Test
+    void theChangesThatAPromotionOfItsSourceLeavesBehindAreAFinding() {
+        Shard source = newSource();
+        Mirror mirror = begin(source, Pace.PROMPT);
+        Shard standby = new Shard(sites.staging(), source.name());
+        standby.command("standby create %s --replicas 1").required();
+        source.command("standby attach %s " + standby.site().servers() + " --wait")
+                .required();
+        source.put("late");
+        standby.command("standby promote %s --yes").required();
+
+        assertThat(mirror(standby, mirror.target, "").isRefused()).isTrue();
+        assertThat(mirror.target.findings()).contains(Code.POSSIBLE_LOSS);
+    }
+
+    @Test
+    void keysGoBothWaysOnceAndWhatCameFromTheOtherSideGoesNoFurther() {
+        Shard a = newSource();
+        Shard b = Shard.create(sites.away(), a.name());
+        Runnable exchange = () -> {
+            mirror(a, b, " --prefix a/").required();
+            mirror(b, a, " --prefix b/").required();
+        };
+        a.put("a/before");
+        exchange.run();
+        a.put("a/1", "a/2", "other");
+        a.command("kv delete %s a/2").required();
+        b.put("b/1");
+        assertThat(a.command("kv cas %s a/failed --expect nothing --set wrong").isRefused())
+                .isTrue();
+        exchange.run();
+        assertThat(b.keys()).containsExactlyInAnyOrder("a/1", "b/1");
+        assertThat(a.keys()).containsExactlyInAnyOrder("early", "a/before", "a/1", "other", "b/1");
+
+        exchange.run();
+        List<Long> ends = List.of(a.end(), b.end());
+        exchange.run();
+        assertThat(List.of(a.end(), b.end())).as("the two fall silent").isEqualTo(ends);
+
+        a.put("a/3");
+        a.command("kv delete %s a/1").required();
+        mirror(a, b, " --prefix a/ --operation put").required();
+        assertThat(b.keys()).containsExactlyInAnyOrder("a/1", "a/3", "b/1");
+    }
+
     /** A mirror copies only changes, so the operator copies the earlier keys. */
     final class Mirror implements Copy {
         private final Shard source;

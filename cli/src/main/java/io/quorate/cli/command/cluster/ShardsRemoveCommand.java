@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.EndingCopies;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
@@ -44,8 +45,9 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
         List<String> warnings = withAdmin(admin -> {
             Optional<String> loss = shard.equals(ShardId.METADATA) ? Optional.empty() : loss(admin);
             // where it is not there, the cluster says whether it ever was
+            loss.filter(text -> !confirmed).ifPresent(text -> confirm(admin, text));
             List<String> lacking = new ArrayList<>();
-            loss.ifPresent(text -> lacking.addAll(prepare(admin, text)));
+            loss.flatMap(text -> lastBackup(admin)).ifPresent(lacking::add);
             lacking.addAll(admin.typed().removeShard(shard).warnings());
             loss.ifPresent(output()::progress);
             return lacking;
@@ -53,16 +55,9 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
         printResult(output().withWarnings(Map.of("removed", shard), warnings), "shard " + shard + " is removed");
     }
 
-    /** Asks for consent, lets the shard's copies catch up, and returns what they lack. */
-    private List<String> prepare(ClusterAdmin admin, String loss) {
-        EndingCopies copies = new EndingCopies(admin, shard);
-        Optional<String> files = copies.files();
-        Confirmation.of(output())
-                .require(confirmed, loss + files.map("; "::concat).orElse(""));
-        List<String> warnings = new ArrayList<>(copies.completeSlots());
-        files.ifPresent(warnings::add);
-        lastBackup(admin).ifPresent(warnings::add);
-        return warnings;
+    private void confirm(ClusterAdmin admin, String loss) {
+        Optional<String> files = new EndingCopies(NodeModules.calls(admin), shard).files();
+        Confirmation.of(output()).require(false, loss + files.map("; "::concat).orElse(""));
     }
 
     private Optional<String> lastBackup(ClusterAdmin admin) {

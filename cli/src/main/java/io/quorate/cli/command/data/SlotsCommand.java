@@ -7,11 +7,9 @@ import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
-import io.quorate.statemachine.node.EndingCopies;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.slot.SlotCommand.Operation;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -88,19 +86,13 @@ public final class SlotsCommand extends CommandGroup {
 
         abstract String done();
 
-        /** Runs before the change, and returns warnings. */
-        List<String> prepare(String name) {
-            return List.of();
-        }
-
         @Override
         public final void run() {
             SlotCommand command = command(slot);
-            List<String> warnings = new ArrayList<>(prepare(slot));
             Logged answer = ask(admin -> admin.changeSlot(shard(), command));
-            warnings.addAll(answer.warnings());
             printResult(
-                    output().withWarnings(Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()), warnings),
+                    output().withWarnings(
+                                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()), answer.warnings()),
                     "slot " + slot + " of shard " + shard() + " " + done());
         }
     }
@@ -215,11 +207,6 @@ public final class SlotsCommand extends CommandGroup {
             Confirmation.of(output())
                     .require(confirmed, "what slot " + name + " has not read will be gone for its reader");
             return SlotCommand.of(Operation.DROP, name);
-        }
-
-        @Override
-        List<String> prepare(String name) {
-            return withAdmin(admin -> new EndingCopies(admin, shard()).completeSlot(name));
         }
 
         @Override

@@ -18,7 +18,6 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
-import io.quorate.statemachine.node.EndingCopies;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
@@ -262,7 +261,6 @@ public final class StandbyCommand extends CommandGroup {
         @Override
         public void run() {
             Confirmation.of(output()).require(confirmed, "standby " + slot + " of shard " + shard() + " falls behind");
-            List<String> warnings = withAdmin(admin -> new EndingCopies(admin, shard()).completeSlot(slot));
             SlotCommand command = SlotCommand.of(Operation.DROP, slot);
             Logged answer = withAdmin(admin -> {
                 Logged dropped = admin.typed().changeSlot(shard(), command);
@@ -270,7 +268,8 @@ public final class StandbyCommand extends CommandGroup {
                 return dropped;
             });
             printResult(
-                    output().withWarnings(Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()), warnings),
+                    output().withWarnings(
+                                    Map.of("shard", shard(), "slot", slot, "lsn", answer.lsn()), answer.warnings()),
                     "nothing more is sent to standby " + slot + " of shard " + shard());
         }
     }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
@@ -15,37 +16,40 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Prepares the orderly end of a shard's standbys, readers and striped files. It lets the standbys receive what was acknowledged, and says
  * what will be lacking. It never keeps the end from happening, and says nothing of a shard without a leader. Blocking. API: internal.
  */
-public record EndingCopies(ClusterAdmin admin, ShardId shard) {
+public record EndingCopies(ClusterCalls calls, ShardId shard) {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final int MAX_FILES_NAMED = 10;
 
     /** Returns a warning if the standby or the reader of a slot will lack writes. */
-    public List<String> completeSlot(String name) {
-        return complete(slot -> slot.name().equals(name));
+    List<String> beforeDrop(String name) {
+        return leader().map(leader -> complete(leader, slot -> slot.name().equals(name)))
+                .orElse(List.of());
     }
 
-    /** Does the same for all slots. */
-    public List<String> completeSlots() {
-        return complete(slot -> true);
+    /** Does the same for all slots, and adds the {@link #files}. */
+    List<String> beforeRemoval() {
+        return leader().stream()
+                .flatMap(leader -> Stream.concat(complete(leader, slot -> true).stream(), files(leader).stream()))
+                .toList();
     }
 
     /** Names the striped files that the removal of the shard destroys. They may be snapshots of other shards. */
     public Optional<String> files() {
-        Optional<ReplicaStatus> leader = leader();
-        if (leader.isEmpty()) {
-            return Optional.empty();
-        }
-        String group = leader.get().descriptor().orElseThrow().groupId().toString();
+        return leader().flatMap(this::files);
+    }
+
+    private Optional<String> files(ReplicaStatus leader) {
+        String group = leader.descriptor().orElseThrow().groupId().toString();
         List<String> names;
         try {
-            names = UserFiles.of(admin.calls()
-                    .call(
-                            leader.get().address(),
+            names = UserFiles.of(calls.call(
+                            leader.address(),
                             LogOps.OBJECTS,
                             new LogOps.ObjectQuery(shard, group, Optional.empty(), true))
                     .listing());
@@ -61,27 +65,23 @@ public record EndingCopies(ClusterAdmin admin, ShardId shard) {
 
     private Optional<ReplicaStatus> leader() {
         try {
-            return Optional.of(admin.calls().locateLeader(shard, List.of()));
+            return Optional.of(calls.locateLeader(shard, List.of()));
         } catch (AdminException noLeader) {
             return Optional.empty();
         }
     }
 
-    private List<String> complete(Predicate<SlotInfo> chosen) {
-        Optional<ReplicaStatus> leader = leader();
-        if (leader.isEmpty()) {
-            return List.of();
-        }
-        Lsn end = new Lsn(leader.get().appliedLsn());
-        boolean replaced = leader.get().fork().isPresent();
+    private List<String> complete(ReplicaStatus leader, Predicate<SlotInfo> chosen) {
+        Lsn end = new Lsn(leader.appliedLsn());
+        boolean replaced = leader.fork().isPresent();
         Predicate<SlotInfo> wanted = chosen.and(slot -> slot.target().isEmpty() || !replaced && feedsStandby(slot));
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
         try {
             List<SlotInfo> slots = Attempts.settled(
-                    deadline, "the standbys of shard " + shard, () -> slots(leader.get(), wanted), now -> now.stream()
+                    deadline, "the standbys of shard " + shard, () -> slots(leader, wanted), now -> now.stream()
                             .noneMatch(slot -> isCatchingUp(slot, end)));
             return slots.stream()
-                    .filter(slot -> SlotBacklog.mayHaveWrites(admin, shard, position(slot), end))
+                    .filter(slot -> SlotBacklog.mayHaveWrites(calls, shard, position(slot), end))
                     .map(slot -> describe(slot, end))
                     .toList();
         } catch (AdminException e) {
@@ -91,7 +91,7 @@ public record EndingCopies(ClusterAdmin admin, ShardId shard) {
     }
 
     private List<SlotInfo> slots(ReplicaStatus leader, Predicate<SlotInfo> wanted) {
-        return admin.calls().call(leader.address(), LogOps.SLOTS, new LogOps.Of(shard)).slots().stream()
+        return calls.call(leader.address(), LogOps.SLOTS, new LogOps.Of(shard)).slots().stream()
                 .filter(wanted)
                 .toList();
     }

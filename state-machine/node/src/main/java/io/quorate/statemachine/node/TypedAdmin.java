@@ -42,6 +42,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.slot.SlotCommand;
 import io.quorate.wal.stripe.chunk.ChunkUse;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +51,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** The operations of a {@link ClusterAdmin} that return records. It uses that admin's connections, timeout and errors. API: stable. */
 public final class TypedAdmin {
@@ -199,7 +201,8 @@ public final class TypedAdmin {
     }
 
     /**
-     * Changes a replication slot. Dropping or pausing that of an archive first completes the archive, or warns of what it lacks.
+     * Changes a replication slot. Dropping or pausing that of an archive first completes the archive, or warns of what it lacks. So does
+     * dropping that of a standby, which waits up to ten seconds. Dropping that of a reader warns of unconfirmed writes.
      *
      * @return its {@code lsn}, from which on the change counts
      * @throws AdminException {@code REFUSED} if it makes no sense, such as a second slot of one name, or a slot that does not exist. A
@@ -207,16 +210,27 @@ public final class TypedAdmin {
      */
     public Logged changeSlot(ShardId shard, SlotCommand command) {
         LogOps.SlotChange change = LogOps.SlotChange.of(shard, command);
-        return calls.onLeader(
+        List<String> lacking = command.operation() == SlotCommand.Operation.DROP
+                ? new EndingCopies(calls, shard).beforeDrop(command.slot())
+                : List.of();
+        Logged logged = calls.onLeader(
                 LogOps.CHANGE_SLOT,
                 SlotOperations.stopsReader(command)
                         ? change.waitingForArchive(ArchiveEndings.waitMillis(calls))
                         : change);
+        return new Logged(
+                logged.lsn(),
+                Stream.concat(lacking.stream(), logged.warnings().stream()).toList());
     }
 
-    /** Completes a shard's archives, removes it with its data, and waits until it is gone. An archive that cannot be completed is a warning. */
+    /**
+     * Completes a shard's standbys and archives, removes it with its data, and waits until it is gone. The warnings say what those and its
+     * readers lack, and name its striped files.
+     */
     public AdminReplies.Removed removeShard(ShardId shard) {
-        List<String> warnings = ArchiveEndings.beforeRemoval(calls, shard);
+        List<String> warnings = new ArrayList<>(
+                shard.equals(ShardId.METADATA) ? List.of() : new EndingCopies(calls, shard).beforeRemoval());
+        warnings.addAll(ArchiveEndings.beforeRemoval(calls, shard));
         try {
             new ShardRemoval(calls, progress).remove(shard);
         } catch (AdminException e) {

@@ -11,9 +11,11 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.LogLife;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * Runs a {@link KvMirror} on its slot, and sees to it that the slot feeds one target and that no gap goes unreported.
@@ -91,18 +93,44 @@ public final class Mirror {
     }
 
     private void requireThisSource(KvEntry stored, SlotInfo state) {
-        if (MirrorPosition.decode(stored.value())
-                .filter(position -> position.source().equals(from.shard().groupId()))
-                .isPresent()) {
+        Optional<MirrorPosition> position = MirrorPosition.decode(stored.value());
+        if (position.filter(it -> it.source().equals(from.shard().groupId())).isPresent()) {
             return;
+        }
+        boolean hasSlot = !slot.isNew() && state.isActive();
+        if (!hasSlot && position.filter(this::wasLeftBehind).isPresent()) {
+            throw gap(position.get().lsn(), "its slot ended in a promotion or a recovery");
         }
         String fact = "the mirror named " + slot.name() + " into shard " + target()
                 + " follows another shard, such as the one that shard " + slot.shard()
                 + " was split, restored or promoted from. ";
         throw new IllegalStateException(fact
-                + (slot.isNew() || !state.isActive()
-                        ? "To mirror this shard, choose another --name, and then copy its present keys"
-                        : stepsToOwnSlot(state.confirmed())));
+                + (hasSlot
+                        ? "After a split, first run the mirror on the old shard until it ends. This shard has kept its"
+                                + " changes after entry " + state.confirmed() + ". " + stepsToOwnSlot(state.confirmed())
+                        : "To mirror this shard, choose another --name, and then copy its present keys"));
+    }
+
+    /** Returns true if this source has taken the place of the position's, and the two differ in more than the target has. */
+    private boolean wasLeftBehind(MirrorPosition position) {
+        List<LogLife> since = timelines(from)
+                .dropWhile(timeline -> !timeline.group().equals(position.source()))
+                .skip(1)
+                .toList();
+        if (since.isEmpty() || since.stream().anyMatch(LogLife::besides)) {
+            return false; // A restored copy may be a drill, which says nothing about the original.
+        }
+        Lsn end = new Lsn(from.cluster().typed().leader(slot.shard()).appliedLsn());
+        return position.lsn().compareTo(since.get(0).after()) > 0 || mayHaveWrites(position.lsn(), end);
+    }
+
+    private boolean mayHaveWrites(Lsn after, Lsn upTo) {
+        return SlotBacklog.mayHaveWrites(NodeModules.calls(from.cluster()), slot.shard(), after, upTo);
+    }
+
+    private static Stream<LogLife> timelines(KvSource side) {
+        return side.cluster().typed().leader(side.shard().shard()).history().map(LogHistory::decode).stream()
+                .flatMap(history -> history.lives().stream());
     }
 
     private void begin(SlotInfo state) {
@@ -126,7 +154,7 @@ public final class Mirror {
             throw gap(position, "its slot is invalidated");
         }
         boolean isBehindSlot = position.compareTo(confirmed) < 0;
-        if (isBehindSlot && SlotBacklog.mayHaveWrites(from.cluster(), slot.shard(), position, confirmed)) {
+        if (isBehindSlot && mayHaveWrites(position, confirmed)) {
             throw gap(
                     position,
                     slot.isNew()
@@ -147,8 +175,7 @@ public final class Mirror {
 
     private boolean cameWithRestore(KvEntry stored) {
         long written = to.withLsns(List.of(stored)).get(stored.key()).version();
-        return to.cluster().typed().leader(target()).history().map(LogHistory::decode).stream()
-                .flatMap(history -> history.lives().stream())
+        return timelines(to)
                 .anyMatch(timeline -> timeline.besides() && timeline.after().value() >= written);
     }
 

@@ -27,7 +27,7 @@ public final class AdminReplies {
         }
     }
 
-    /** The removal of a shard. Its warnings say what the shard's archives lack. */
+    /** The removal of a shard. Its warnings say what the shard's copies and readers lack. */
     public record Removed(List<String> warnings) {}
 
     /**
