@@ -91,7 +91,7 @@ class AccessMatrixTest {
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise versions.defer slots.change slots.use objects.list objects.change archive.check archive.complete engine.check
             backup.begin backup.read backup.chain restore.marks restore.mark lineage.list lineage.adopt lineage.separate
-            backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard
+            backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard restore.abandon
             backup.place.allows backup.place.mark backup.place.check backup.place.find backup.place.list backup.place.delete
             backup.schedule.confirm backup.schedule.lapse backup.schedule.keep
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
