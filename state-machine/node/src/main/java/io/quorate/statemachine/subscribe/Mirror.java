@@ -21,8 +21,9 @@ import java.util.stream.Stream;
  * Runs a {@link KvMirror} on its slot, and sees to it that the slot feeds one target and that no gap goes unreported.
  *
  * <p>The first run stores the slot's position in the target, and then marks the slot as used. From then on, only a target that has a
- * position of its own may read the slot. A gap is recorded as a possible loss in the target's cluster. Blocking; not thread-safe. API:
- * internal.
+ * position of its own may read the slot. A gap is recorded as a possible loss in the target's cluster. Blocking; not thread-safe.
+ *
+ * <p>API: internal.
  */
 public final class Mirror {
     private final KvSource from;
