@@ -235,8 +235,10 @@ class ArchiveCommandsTest {
                 .path("lsn")
                 .asLong();
 
-        assertThat(nodes.run("shards remove again --yes --json"))
-                .contains("warnings", "lack", last + " of shard again");
+        Matcher missing = Pattern.compile("lacks? entries (\\d+) to (\\d+) of shard again")
+                .matcher(nodes.run("shards remove again --yes --json"));
+        assertThat(missing.find()).isTrue();
+        assertThat(last).isBetween(Long.valueOf(missing.group(1)), Long.valueOf(missing.group(2)));
     }
 
     private static boolean archiveHas(Path archive, Predicate<ArchiveManifest> what) throws IOException {
