@@ -65,7 +65,7 @@ final class Context {
     }
 
     private long stretch(long millis, Load other) {
-        return millis + loads.extraMillis(other, Math.min(millis, settings.unansweredMillis()));
+        return millis + loads.extraMillis(millis, other, settings);
     }
 
     boolean reaches(PeerId peer) {

@@ -22,6 +22,14 @@ public record Load(long queueMillis, int slowdown) {
         slowdown = Math.max(1, Math.min(MAX_SLOWDOWN, slowdown));
     }
 
+    /**
+     * Returns for how many election timeouts the node may be silent. Its network threads get only their share of the processors and
+     * build up queues of their own, so they fall behind faster than the slowdown rises.
+     */
+    int silentTimeouts() {
+        return Math.min(MAX_SLOWDOWN, slowdown * slowdown);
+    }
+
     Load max(Load other) {
         return new Load(Math.max(queueMillis, other.queueMillis), Math.max(slowdown, other.slowdown));
     }

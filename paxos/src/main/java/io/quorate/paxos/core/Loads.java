@@ -36,12 +36,14 @@ public record Loads(Load own, Map<PeerId, Load> peers) {
     }
 
     /**
-     * Returns the time to add to a timeout for an exchange between this node and another; zero if both keep up.
-     *
-     * @param slowedMillis the part of the timeout that grows with a shortage of CPU
+     * Returns the time to add to a timeout for an exchange between this node and another; zero if both keep up. A short timeout leads to
+     * a retry, and grows with the slowdown. A long one ends a leadership or a campaign, and grows as the allowed silence does.
      */
-    long extraMillis(Load other, long slowedMillis) {
-        return (Math.max(own.slowdown(), other.slowdown()) - 1) * slowedMillis
-                + WAITS_PER_NODE * (own.queueMillis() + other.queueMillis());
+    long extraMillis(long timeoutMillis, Load other, PaxosSettings settings) {
+        Load higher = own.max(other);
+        long forCpu = timeoutMillis < 2 * settings.paceMillis()
+                ? (higher.slowdown() - 1) * timeoutMillis
+                : (higher.silentTimeouts() - 1) * settings.electionTimeoutMillis();
+        return forCpu + WAITS_PER_NODE * (own.queueMillis() + other.queueMillis());
     }
 }

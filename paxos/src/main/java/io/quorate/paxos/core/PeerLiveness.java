@@ -25,6 +25,9 @@ public final class PeerLiveness {
     /** A pause may begin just before a ping, so the interval counts against the timeout. */
     private static final int MAX_PING_MILLIS = 250;
 
+    /** For how many timeouts a node reports a slowdown after it has fallen. */
+    private static final int SLOWDOWN_TIMEOUTS = 10;
+
     private static final class Link {
         boolean watched;
         boolean heard;
@@ -35,6 +38,7 @@ public final class PeerLiveness {
 
         OptionalLong start = OptionalLong.empty();
         Load load = Load.NONE;
+        long brokeAt = Long.MIN_VALUE;
         long heardAt;
         long wantedUntil;
     }
@@ -43,6 +47,7 @@ public final class PeerLiveness {
     private final long timeoutMillis;
     private final Output output;
     private Load load = Load.NONE;
+    private long slowedAt;
     private long start;
     private long tickedAt;
     private long nextPingAt;
@@ -81,9 +86,11 @@ public final class PeerLiveness {
         return links.keySet().stream().filter(peer -> links.get(peer).reachable).toList();
     }
 
-    /** Sets this node's load, which the next pings report. */
+    /** Sets this node's load, which the next pings report. A slowdown is kept for some time, because the work comes in bursts. */
     public void setLoad(Load own) {
-        load = own;
+        boolean keeps = own.slowdown() < load.slowdown() && tickedAt - slowedAt < SLOWDOWN_TIMEOUTS * timeoutMillis;
+        slowedAt = keeps ? slowedAt : tickedAt;
+        load = keeps ? new Load(own.queueMillis(), load.slowdown()) : own;
     }
 
     /** Returns the loads of this node and of its reachable peers, for {@link PaxosReplica#setLoads}. */
@@ -122,10 +129,21 @@ public final class PeerLiveness {
         link.pinged &= news || !ping.watching();
     }
 
-    /** Reports that the stream to a peer broke. The peer is unreachable until its next ping. */
+    /**
+     * Reports that the stream to a peer broke. The peer is unreachable until its next ping. While either node is short of CPU, the
+     * transport may have given up on a peer that is only slow. The break then counts only if the next attempt fails soon, as it does when
+     * the peer's process has died.
+     */
     public void streamBroke(PeerId peer) {
         Link link = links.get(peer);
-        if (link != null) {
+        if (link == null) {
+            return;
+        }
+        boolean repeats = link.brokeAt > tickedAt - timeoutMillis;
+        link.brokeAt = tickedAt;
+        if (link.reachable && !repeats && load.max(link.load).slowdown() > 1) {
+            ping(peer, link);
+        } else {
             link.heard = false;
             setReachable(peer, link, false);
         }
@@ -143,7 +161,8 @@ public final class PeerLiveness {
         tickedAt = now;
         links.forEach((peer, link) -> {
             link.heardAt = Math.min(now, link.heardAt + pause);
-            if (link.heard && now - link.heardAt >= timeoutMillis * Math.max(load.slowdown(), link.load.slowdown())) {
+            if (link.heard
+                    && now - link.heardAt >= timeoutMillis * load.max(link.load).silentTimeouts()) {
                 link.heard = false;
                 setReachable(peer, link, false);
             }

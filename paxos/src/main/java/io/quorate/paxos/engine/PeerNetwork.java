@@ -248,8 +248,10 @@ final class PeerNetwork {
     void disconnected(String address) {
         threads.onTimer(() -> links.forEach((peer, link) -> {
             if (transport.addressOf(peer, link.address).equals(address)) {
-                link.lastPing = null;
                 liveness.streamBroke(peer);
+                if (!liveness.reachable().contains(peer)) {
+                    link.lastPing = null;
+                }
             }
         }));
     }

@@ -1,5 +1,6 @@
 package io.quorate.paxos.engine;
 
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.util.Map;
@@ -16,12 +17,17 @@ final class WorkerPool implements Executor {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int MAX_THREADS = 256;
 
+    /** A task may wait this many times for a processor before it counts as slow. More threads would only prolong those waits. */
+    private static final int WAITS_FOR_CPU = 16;
+
     private final int threads;
+    private final CpuShortage cpu;
     private final ThreadPoolExecutor pool;
     private final Map<Thread, Long> runningSince = new ConcurrentHashMap<>();
 
     WorkerPool(ThreadOwner owner, String name, int threads) {
         this.threads = threads;
+        this.cpu = owner.cpu();
         this.pool = owner.pool(name, threads, Stop.FINISH);
         pool.setRejectedExecutionHandler((task, closed) -> task.run());
     }
@@ -39,15 +45,20 @@ final class WorkerPool implements Executor {
         });
     }
 
+    int size() {
+        return pool.getCorePoolSize();
+    }
+
     boolean isBusy() {
         return !runningSince.isEmpty();
     }
 
     /** Adapts the number of threads. One thread calls this every few milliseconds. */
     void resize(long nowNanos) {
+        long slowNanos = cpu.isShort() ? TimeUnit.MILLISECONDS.toNanos(WAITS_FOR_CPU * cpu.delayMillis()) : SLOW_NANOS;
         int wanted = threads;
         for (long since : runningSince.values()) {
-            if (nowNanos - since > SLOW_NANOS && wanted < Math.max(threads, MAX_THREADS)) {
+            if (nowNanos - since > slowNanos && wanted < Math.max(threads, MAX_THREADS)) {
                 wanted++;
             }
         }

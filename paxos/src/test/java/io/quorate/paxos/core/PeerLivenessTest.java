@@ -59,21 +59,38 @@ class PeerLivenessTest {
     void aPeerThatIsShortOfCpuMayBeSilentForLongerButNotPermanently() {
         Load load = new Load(700, 3);
         liveness.receive(0, PEER, new Ping(5, true, true, load));
-        tick(0, 3 * TIMEOUT - 10);
+        tick(0, 9 * TIMEOUT - 10);
         assertThat(liveness.loads().peers()).containsOnlyKeys(PEER).containsValue(load);
 
-        liveness.tick(3 * TIMEOUT);
+        liveness.tick(9 * TIMEOUT);
         assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
         assertThat(liveness.loads()).isEqualTo(Loads.NONE);
     }
 
     @Test
-    void aBrokenStreamIsReportedAtOnceUnderAnyLoad() {
-        liveness.setLoad(new Load(700, 30));
-        liveness.receive(0, PEER, new Ping(5, true, true, new Load(700, 30)));
+    void theStreamToASlowPeerCountsAsBrokenOnlyIfTheNextAttemptFailsSoon() {
+        liveness.receive(0, PEER, new Ping(5, true, true, new Load(0, 30)));
+        pings.clear();
         liveness.streamBroke(PEER);
+        assertThat(pings).hasSize(1);
+        tick(0, TIMEOUT);
+        liveness.streamBroke(PEER);
+        assertThat(events).containsExactly(PeerEvent.REACHABLE);
 
+        liveness.streamBroke(PEER);
         assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
+    }
+
+    @Test
+    void aSlowdownIsReportedForTenTimeoutsAfterItsEnd() {
+        liveness.setLoad(new Load(700, 4));
+        tick(0, 10 * TIMEOUT - 10);
+        liveness.setLoad(Load.NONE);
+        assertThat(liveness.loads().own()).isEqualTo(new Load(0, 4));
+
+        liveness.tick(10 * TIMEOUT);
+        liveness.setLoad(Load.NONE);
+        assertThat(liveness.loads()).isEqualTo(Loads.NONE);
     }
 
     @Test

@@ -131,6 +131,9 @@ final class BusyNode implements PeerLiveness.Output {
                 && simulator.chance(0.02)) {
             stalledUntil =
                     now + simulator.between(1, (int) settings.electionTimeoutMillis() * processor.slowdown() / 2);
+            if (stalledUntil > now + settings.electionTimeoutMillis()) {
+                process.after(settings.electionTimeoutMillis(), this::breakStreamsOfPeers);
+            }
         }
         runNetwork();
         liveness.setLoad(new Load(ticks.delayMillis(now), processor.slowdown()));
@@ -142,6 +145,11 @@ final class BusyNode implements PeerLiveness.Output {
                 groups.forEach(Group::tick);
             });
         }
+    }
+
+    /** The peers' transports give up on the silent connections, and open new ones. */
+    private void breakStreamsOfPeers() {
+        cluster.forEach(other -> other.process.run(() -> other.liveness.streamBroke(id)));
     }
 
     private void post(double costMillis, Runnable action) {

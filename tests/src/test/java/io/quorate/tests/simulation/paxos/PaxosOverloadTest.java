@@ -19,8 +19,8 @@ class PaxosOverloadTest {
     private static final int SEEDS = 10;
     private static final Patch NO_EXTRA_TIME =
             ofCore("Context", "millis + loads.extraMillis(", "millis + 0 * loads.extraMillis(");
-    private static final Patch FIXED_SILENCE =
-            ofCore("PeerLiveness", "* Math.max(load.slowdown(), link.load.slowdown())", "");
+    private static final Patch FIXED_SILENCE = ofCore("PeerLiveness", "* load.max(link.load).silentTimeouts()", "");
+    private static final Patch EVERY_BREAK_COUNTS = ofCore("PeerLiveness", "link.reachable && !repeats", "false");
     private static final Patch NO_WAIT_FOR_RIVALS = ofCore("Canvass", "context.loads.own().queueMillis()", "0");
 
     enum Bug {
@@ -29,6 +29,7 @@ class PaxosOverloadTest {
                 Rule.RECOVERS,
                 NO_EXTRA_TIME,
                 FIXED_SILENCE,
+                EVERY_BREAK_COUNTS,
                 NO_WAIT_FOR_RIVALS,
                 ofCore("TickQueue", "|| now - ranAt < lastWaitMillis", ""),
                 ofNode("private long replicaTime() { return simulator.now();", """
@@ -42,6 +43,7 @@ class PaxosOverloadTest {
                         skippedMillis += tickWaits ? settings.tickMillis() * 3 / 4 : 0;
                         if (!tickWaits) {""")),
         LATE_PINGS_TAKEN_FOR_A_FAILURE(Rule.RECOVERS, FIXED_SILENCE),
+        DROPPED_CONNECTION_TAKEN_FOR_A_FAILURE(Rule.RECOVERS, EVERY_BREAK_COUNTS),
         SLOW_REQUESTS_REPEATED(
                 Rule.FEW_MESSAGES,
                 ofCore(
