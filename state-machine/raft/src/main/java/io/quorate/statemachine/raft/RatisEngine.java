@@ -233,6 +233,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         if (server.getLifeCycleState() == LifeCycle.State.RUNNING) {
             crowd.setGroups(all().count());
         }
+        crowd.setMetadataRecovering(all().anyMatch(RatisGroup::isRecoveringMetadata));
         all().forEach(RatisGroup::expireTransfers);
         checkpoints.expire();
     }

@@ -203,6 +203,15 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         return Math.max(progress().logged(), state().appliedIndex().value());
     }
 
+    /** Returns true for the metadata shard while it lacks a leader, or has not applied any entry of that leader. */
+    boolean isRecoveringMetadata() {
+        return state().descriptor().shard().equals(ShardId.METADATA)
+                && view.open()
+                        .filter(division -> division.getInfo().getLeaderId() == null
+                                || machine.getLastAppliedTermIndex().getTerm() < epoch())
+                        .isPresent();
+    }
+
     GroupElections elections() {
         return elections;
     }

@@ -41,6 +41,11 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
         groups = count;
     }
 
+    /** Sets whether the node's replica of the metadata lacks a leader, or still replays its log. That comes first on a slow node. */
+    public void setMetadataRecovering(boolean recovering) {
+        leaderless.setYielding(recovering);
+    }
+
     public boolean isCrowded() {
         return groups > FEW_GROUPS;
     }

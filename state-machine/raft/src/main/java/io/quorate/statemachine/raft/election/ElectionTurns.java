@@ -44,6 +44,7 @@ public final class ElectionTurns {
     private final IntSupplier slowdown;
     private final RandomGenerator random;
     private boolean urgentIsNext = true;
+    private boolean yielding;
 
     /**
      * @param turn after how long a group that finds no majority makes room for another
@@ -81,9 +82,15 @@ public final class ElectionTurns {
         return isAnyWaiting();
     }
 
-    /** With fewer than half of the turns, a slow node would spend most of its time on periodic work. */
+    /** Sets whether more important work waits for the processor. A slow node then has still fewer turns. */
+    synchronized void setYielding(boolean now) {
+        yielding = now;
+    }
+
+    /** With fewer than half of the turns, a slow node spends most of its time on periodic work. */
     private boolean hasRoom() {
-        return running.size() < (slowdown.getAsInt() > 1 ? atOnce / 2 : atOnce);
+        int divisor = yielding ? 4 : 2;
+        return running.size() * (slowdown.getAsInt() > 1 ? divisor : 1) < atOnce;
     }
 
     private boolean isAnyWaiting() {

@@ -132,7 +132,7 @@ public final class SharedHeartbeats {
     /** Returns the least time between two heartbeats that a shortage of CPU demands, or zero. */
     public long slowSpacingMillis() {
         int slowdown = slowdown();
-        return slowdown > 1 ? slowdown * dueMillis / 2 : 0;
+        return slowdown > 1 ? 2 * slowdown * dueMillis : 0;
     }
 
     /** Returns whether this node leads so many followers that their senders must not poll. */

@@ -418,7 +418,10 @@ public final class PromptAppenders implements RpcType {
         /** Ratis polls at this interval until its stream is ready, and otherwise every millisecond, which starves the thread that readies it. */
         @Override
         protected TimeDuration getWaitTimeMin() {
-            return heartbeats.isCrowded() || heartbeats.slowdown() > 1 ? CROWDED_POLL : super.getWaitTimeMin();
+            int slowdown = heartbeats.slowdown();
+            return heartbeats.isCrowded() || slowdown > 1
+                    ? CROWDED_POLL.multiply(Math.max(1, slowdown / 2))
+                    : super.getWaitTimeMin();
         }
 
         @Override
@@ -446,10 +449,10 @@ public final class PromptAppenders implements RpcType {
                     && spacing.millis(this::awaitsAnswer) > 0
                     && !isQuiet()) { // Lost entries must not wait for the next heartbeat.
                 findLostEntries();
-                return Math.min(super.getWaitTimeMs(), heartbeats.dueMillis());
+                return Math.min(super.getWaitTimeMs(), heartbeats.dueMillis() * heartbeats.slowdown());
             }
 
-            return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS) : wait;
+            return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS * heartbeats.slowdown()) : wait;
         }
 
         @Override

@@ -80,6 +80,18 @@ class ElectionTurnsTest {
     }
 
     @Test
+    void onlyASlowNodeYieldsTurnsToMoreImportantWork() {
+        slowdown = 2;
+        turns.setYielding(true);
+        loseLeaders(100);
+        assertThat(begun).hasSize(AT_ONCE / 4);
+
+        slowdown = 1;
+        turns.advance(1);
+        assertThat(begun).hasSize(AT_ONCE);
+    }
+
+    @Test
     void groupsThatAreLeftToOtherNodesComeLast() {
         leftToOthers.addAll(List.of(AT_ONCE, AT_ONCE + 1));
         loseLeaders(2 * AT_ONCE + 2);

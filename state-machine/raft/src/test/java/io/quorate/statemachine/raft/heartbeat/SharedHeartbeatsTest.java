@@ -275,7 +275,7 @@ class SharedHeartbeatsTest {
         sent.get(0).answer(0, 6); // Bit 6 stands for a slowdown of 16.
         heartbeats.look();
         assertThat(heartbeats.slowdown()).isEqualTo(16);
-        assertThat(heartbeats.slowSpacingMillis()).isEqualTo(8 * heartbeats.dueMillis());
+        assertThat(heartbeats.slowSpacingMillis()).isEqualTo(32 * heartbeats.dueMillis());
         assertThat(sent.get(1).groups()).as("it claims no slowdown of its own").containsExactly(slow.led());
 
         heartbeats.remove(slow);

@@ -278,23 +278,26 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     }
 
     /** The shards take turns by ranges, so a large one delays no other for long. */
+    /** All shards are due after a restart, so a node that is short of CPU compares only one range in each search. */
     private void compareDueStates() {
         boolean more = true;
         while (more && closed.getCount() > 0) {
             more = false;
             for (ComparedReplica replica : List.copyOf(replicas.values())) {
-                more |= compareIfDue(replica);
+                LogStatus status = replica.shard.status();
+                if (coordinates(replica, status)
+                        && replica.schedule.isDue(System.nanoTime(), status.appliedIndex(), replica.isDisputed())) {
+                    more |= compareRange(replica, status);
+                    if (threads.cpu().isShort()) {
+                        return;
+                    }
+                }
             }
         }
     }
 
     /** Returns true if another range of the shard is due. */
-    private boolean compareIfDue(ComparedReplica replica) {
-        LogStatus status = replica.shard.status();
-        if (!coordinates(replica, status)
-                || !replica.schedule.isDue(System.nanoTime(), status.appliedIndex(), replica.isDisputed())) {
-            return false;
-        }
+    private boolean compareRange(ComparedReplica replica, LogStatus status) {
         StateComparison comparison = StateComparison.ofNextRange(calls, replica, RANGE_BYTES, closed);
         ShardVerification found = run(comparison);
         replica.schedule.finished(
