@@ -1,12 +1,14 @@
 package io.quorate.archive.s3;
 
 import io.quorate.wal.archive.ArchiveStore;
+import io.quorate.wal.archive.RemoteStore;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,7 +24,7 @@ import software.amazon.awssdk.utils.Md5Utils;
  * An archive in a bucket, below a prefix. Each call outlasts 20 seconds of throttling or other passing failures, but fails at once if the
  * server denies it or has never been reached. Thread-safe.
  */
-public final class S3ArchiveStore implements ArchiveStore {
+public final class S3ArchiveStore implements ArchiveStore, RemoteStore {
     private static final Pattern PLACE = Pattern.compile("s3://([\\w.-]+)(?:/+|\\z)(.*?)/*", Pattern.DOTALL);
     private static final int PRECONDITION_FAILED = 412;
     private static final Duration BASE_UPLOAD_TIMEOUT = Duration.ofSeconds(60);
@@ -31,6 +33,7 @@ public final class S3ArchiveStore implements ArchiveStore {
 
     private final String bucket;
     private final String prefix;
+    private final S3Access access;
     private final S3Client client;
     private final IntFunction<Duration> uploadTimeout;
 
@@ -52,6 +55,7 @@ public final class S3ArchiveStore implements ArchiveStore {
         }
         this.bucket = parts.group(1);
         this.prefix = parts.group(2).isEmpty() ? "" : parts.group(2) + "/";
+        this.access = access;
         this.uploadTimeout = uploadTimeout;
         this.client = S3Clients.create(access, retryWindow);
     }
@@ -159,6 +163,16 @@ public final class S3ArchiveStore implements ArchiveStore {
         } catch (SdkException e) {
             throw failure("object " + name + " cannot be removed", e);
         }
+    }
+
+    @Override
+    public boolean hasEndpoint() {
+        return access.endpoint().isPresent();
+    }
+
+    @Override
+    public Optional<String> region() {
+        return Optional.of(access.region()).filter(name -> !name.equals(S3Access.DEFAULT_REGION));
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.RemoteStore;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -89,6 +90,13 @@ record RestoreScope(BackupManifest manifest, RestoreOptions options, BackupFolde
             words.add("--independent");
         }
         place.key().ifPresent(key -> words.addAll(List.of("--key", "{key}")));
+        if (place.root() instanceof RemoteStore remote) {
+            if (remote.hasEndpoint()) {
+                words.addAll(List.of(
+                        "--s3-endpoint", "{endpoint}")); // Every reader sees the status, and a URL may hold a secret.
+            }
+            remote.region().ifPresent(region -> words.addAll(List.of("--s3-region", region)));
+        }
         return words;
     }
 }

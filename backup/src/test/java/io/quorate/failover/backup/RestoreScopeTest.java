@@ -12,6 +12,7 @@ import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.archive.RemoteStore;
 import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,6 +76,41 @@ class RestoreScopeTest {
         assertThatThrownBy(() -> copy(A, "b").shards()).hasMessageContaining("choose another name");
         assertThatThrownBy(() -> new RestoreOptions(List.of(), true, true, false, Optional.of(A)))
                 .hasMessageContaining("exactly one");
+    }
+
+    /** A server that is never called. */
+    private record Remote(boolean hasEndpoint, Optional<String> region) implements RemoteStore {
+        @Override
+        public boolean putIfAbsent(String name, Bytes content) {
+            throw new AssertionError(name);
+        }
+
+        @Override
+        public Bytes get(String name) {
+            throw new AssertionError(name);
+        }
+
+        @Override
+        public List<String> list(String prefix) {
+            throw new AssertionError(prefix);
+        }
+
+        @Override
+        public void delete(String name) {
+            throw new AssertionError(name);
+        }
+
+        List<String> command() {
+            return new RestoreScope(MANIFEST, RestoreOptions.ALL, new BackupFolder(this, "", Optional.empty()), 3)
+                    .command();
+        }
+    }
+
+    @Test
+    void theCommandNamesTheServerAndTheRegionIfTheRestoreDid() {
+        assertThat(new Remote(true, Optional.of("eu-west-1")).command())
+                .endsWith("--number", "3", "--s3-endpoint", "{endpoint}", "--s3-region", "eu-west-1");
+        assertThat(new Remote(false, Optional.empty()).command()).endsWith("--number", "3");
     }
 
     @Test
