@@ -51,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -265,8 +266,13 @@ final class ShardBackup {
                 calls.deadline(),
                 "the writes of shard " + shard.shard(),
                 () -> applied(shard.shard(), used.get().peer(), VersionVector.EMPTY));
+        Optional<UUID> restoredFrom = calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks().stream()
+                .filter(mark ->
+                        mark.shard().equals(shard.shard()) && mark.group().equals(shard.chunkGroupId()))
+                .map(BackupOps.Mark::backup)
+                .findAny();
         return state.map(
-                saved -> saved.at(ShardExtent.Position.between(used.get().writes(), after)));
+                saved -> saved.at(ShardExtent.Position.between(used.get().writes(), after, restoredFrom)));
     }
 
     /** Returns a gossip replica, once that has all writes that the others have now. */

@@ -22,11 +22,18 @@ import java.util.stream.Collectors;
 /**
  * Which writes the backup of a shard holds. Pure.
  *
+ * @param backup the id of the manifest that has it
  * @param position empty if the shard had no state, and in backups of release 0.4
  * @param files the names of its striped files
  */
 record ShardExtent(
-        ShardId name, UUID group, UUID chunkGroup, boolean hasState, Optional<Position> position, Set<String> files) {
+        UUID backup,
+        ShardId name,
+        UUID group,
+        UUID chunkGroup,
+        boolean hasState,
+        Optional<Position> position,
+        Set<String> files) {
 
     /**
      * Where a state stands. A gossip shard takes writes while it is copied, so only bounds are known of it.
@@ -34,24 +41,32 @@ record ShardExtent(
      * @param atLeast the writes of a gossip shard that the state has for certain, by origin
      * @param atMost those that it may have
      * @param chain the {@link LogChain} of a Raft or Paxos shard just after the copy
+     * @param restoredFrom the id in the mark of the restore that created a gossip shard; only a restore under the shard's own name has a manifest's id there
      */
     record Position(
             Optional<LogHistory> history,
             long lsn,
             @IfSet Map<String, Long> atLeast,
             @IfSet Map<String, Long> atMost,
-            Optional<Bytes> chain) {
+            Optional<Bytes> chain,
+            Optional<UUID> restoredFrom) {
 
         static Position of(ShippedState.Copy copy) {
-            return new Position(Optional.of(copy.history()), copy.lsn().value(), Map.of(), Map.of(), Optional.empty());
+            return new Position(
+                    Optional.of(copy.history()),
+                    copy.lsn().value(),
+                    Map.of(),
+                    Map.of(),
+                    Optional.empty(),
+                    Optional.empty());
         }
 
-        static Position between(VersionVector before, VersionVector after) {
-            return new Position(Optional.empty(), 0, byOrigin(before), byOrigin(after), Optional.empty());
+        static Position between(VersionVector before, VersionVector after, Optional<UUID> restoredFrom) {
+            return new Position(Optional.empty(), 0, byOrigin(before), byOrigin(after), Optional.empty(), restoredFrom);
         }
 
         Position with(Optional<Bytes> checksums) {
-            return new Position(history, lsn, atLeast, atMost, checksums);
+            return new Position(history, lsn, atLeast, atMost, checksums, restoredFrom);
         }
 
         private Optional<LogChain> decodedChain() {
@@ -64,8 +79,9 @@ record ShardExtent(
         }
     }
 
-    static ShardExtent of(SavedShard shard) {
+    static ShardExtent of(UUID backup, SavedShard shard) {
         return new ShardExtent(
+                backup,
                 shard.name(),
                 shard.descriptor().groupId(),
                 shard.descriptor().chunkGroupId(),
@@ -135,9 +151,9 @@ record ShardExtent(
                                     .isEmpty())
                             .isPresent();
         }
-        // Each generation of a gossip shard writes under origins of its own, so another group has these only from a
-        // restore.
-        return next.history().isEmpty()
+        // Gossip shards on the same nodes number their writes alike, so the vector of another group proves nothing by
+        // itself.
+        return (group.equals(later.group) || next.restoredFrom().equals(Optional.of(backup)))
                 && own.atMost().entrySet().stream()
                         .allMatch(write -> next.atLeast().getOrDefault(write.getKey(), 0L) >= write.getValue());
     }

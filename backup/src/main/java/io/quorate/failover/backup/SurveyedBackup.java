@@ -33,7 +33,8 @@ record SurveyedBackup(Contents contents, Optional<String> missing, List<PlaceNot
                     backup.info(manifest.shards()),
                     manifest.succession().orElse(BackupManifest.Succession.NONE),
                     manifest.schedule(),
-                    manifest.shards().stream().collect(Collectors.toMap(SavedShard::name, ShardExtent::of)),
+                    manifest.shards().stream()
+                            .collect(Collectors.toMap(SavedShard::name, shard -> ShardExtent.of(manifest.id(), shard))),
                     backup.pieces().stream()
                             .map(piece -> shared.computeIfAbsent(piece, first -> first))
                             .toList());

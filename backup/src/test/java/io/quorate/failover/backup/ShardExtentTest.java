@@ -14,24 +14,27 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class ShardExtentTest {
+    private static final UUID BACKUP = new UUID(9, 9);
     private static final UUID GROUP = new UUID(1, 1);
     private static final UUID OTHER = new UUID(2, 2);
     private static final LogHistory FIRST = LogHistory.of(GROUP);
 
     private static ShardExtent shard(
             String name, UUID group, Optional<ShardExtent.Position> position, String... files) {
-        return new ShardExtent(new ShardId(name), group, group, true, position, Set.of(files));
+        return new ShardExtent(BACKUP, new ShardId(name), group, group, true, position, Set.of(files));
     }
 
     private static Optional<ShardExtent.Position> at(LogHistory history, long lsn) {
-        return Optional.of(new ShardExtent.Position(Optional.of(history), lsn, Map.of(), Map.of(), Optional.empty()));
+        return Optional.of(new ShardExtent.Position(
+                Optional.of(history), lsn, Map.of(), Map.of(), Optional.empty(), Optional.empty()));
     }
 
     private static ShardExtent gossip(Map<String, Long> atLeast, Map<String, Long> atMost) {
         return shard(
                 "s",
                 GROUP,
-                Optional.of(new ShardExtent.Position(Optional.empty(), 0, atLeast, atMost, Optional.empty())));
+                Optional.of(new ShardExtent.Position(
+                        Optional.empty(), 0, atLeast, atMost, Optional.empty(), Optional.empty())));
     }
 
     private static boolean covers(ShardExtent earlier, ShardExtent... later) {
@@ -96,28 +99,26 @@ class ShardExtentTest {
                 .isFalse();
     }
 
-    @Test
-    void aRestoredGossipShardCoversItsBackupAndANewOneOfThatNameDoesNot() {
-        ShardExtent saved = gossip(Map.of("a", 2L), Map.of("a", 2L));
+    private static ShardExtent recreated(Map<String, Long> writes, Optional<UUID> restoredFrom) {
+        return shard(
+                "s",
+                OTHER,
+                Optional.of(
+                        new ShardExtent.Position(Optional.empty(), 0, writes, writes, Optional.empty(), restoredFrom)));
+    }
 
-        assertThat(covers(
-                        saved,
-                        shard(
-                                "s",
-                                OTHER,
-                                gossip(Map.of("a", 2L, "b", 1L), Map.of()).position())))
+    @Test
+    void aGossipShardOfAnotherGroupCoversOnlyTheBackupThatItWasRestoredFrom() {
+        ShardExtent saved = gossip(Map.of("a", 2L), Map.of("a", 2L));
+        UUID copyOfAnotherShard = RestoreScope.markId(BACKUP, Optional.of(new ShardId("original")));
+
+        assertThat(covers(saved, recreated(Map.of("a", 2L, "b", 1L), Optional.of(BACKUP))))
                 .isTrue();
-        assertThat(covers(
-                        saved,
-                        shard(
-                                "s",
-                                OTHER,
-                                gossip(Map.of("a", 1L, "b", 9L), Map.of()).position())))
+        assertThat(covers(saved, recreated(Map.of("a", 1L, "b", 9L), Optional.of(BACKUP))))
                 .isFalse();
-        assertThat(covers(
-                        saved,
-                        shard("s", OTHER, gossip(Map.of("b", 9L), Map.of()).position())))
+        assertThat(covers(saved, recreated(Map.of("a", 9L), Optional.of(copyOfAnotherShard))))
                 .isFalse();
+        assertThat(covers(saved, recreated(Map.of("a", 9L), Optional.empty()))).isFalse();
     }
 
     @Test
