@@ -288,6 +288,10 @@ final class ReplicaRunner {
 
     private void changed(View next) {
         View last = view;
+        if (next.status() != View.Status.FOLLOWER) {
+            leadership.changed(
+                    next); // A caller that sees this replica named as the leader must not be refused as by a follower.
+        }
         view = next;
         if (next.status() != last.status() || !next.leader().equals(last.leader())) {
             String leader = next.leader().map(PeerId::toString).orElse("none");
