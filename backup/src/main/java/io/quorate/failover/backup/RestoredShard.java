@@ -121,7 +121,9 @@ final class RestoredShard {
     }
 
     private Mark continued(Mark own) {
-        return own.continuedBy(scope.command(), record.descriptor().generation());
+        boolean hasLog =
+                saved.state().isPresent() && !saved.descriptor().consensus().isMultiMaster();
+        return own.continuedBy(scope.command(), record.descriptor().generation(), hasLog && scope.isCopy());
     }
 
     /** It advises a removal only where the restore can then take the shard's place. */

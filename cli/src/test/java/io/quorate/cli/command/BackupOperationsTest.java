@@ -165,7 +165,10 @@ class BackupOperationsTest {
                 .findAny()
                 .orElseThrow();
         assertThat(cluster.expect(ExitCode.PARTLY, "status").out())
-                .contains("restore of shards carts, orders has not finished", "backup restore " + place + " --number 1")
+                .contains(
+                        "restore of shards carts, orders has not finished",
+                        "all other shards serve",
+                        "backup restore " + place + " --number 1")
                 .doesNotContain("shards remove");
         calls.onMetadata(
                 BackupOps.MARK, new Mark(planned.shard(), planned.backup(), planned.group(), planned.stage(), 0));

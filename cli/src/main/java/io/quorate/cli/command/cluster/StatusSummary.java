@@ -151,8 +151,10 @@ record StatusSummary(Census census, ClusterStatus status) {
         if (exitCode() == ExitCode.PARTLY) {
             String atRisk =
                     some(findings(Code.SHARD_AT_RISK).map(ClusterFinding::shard).toList(), "");
-            problems.add(
-                    "all shards serve" + (atRisk.isEmpty() ? "" : ", but not if one more voter is lost: " + atRisk));
+            problems.add((findings(Code.RESTORE_UNFINISHED).findAny().isPresent()
+                            ? "all other shards serve"
+                            : "all shards serve")
+                    + (atRisk.isEmpty() ? "" : ", but not if one more voter is lost: " + atRisk));
         }
         problems.removeIf(String::isEmpty);
         return problems;

@@ -1,19 +1,25 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Mark;
 import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.node.ops.LineageOperations;
+import io.quorate.statemachine.node.ops.UnfinishedRestore;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.Generation;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.LogHistory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.LongStream;
 
 /** Tells the metadata that a shard is being restored from an archive, a snapshot or files, so that the status reports it. Blocking. API: internal. */
 public final class RestoreProgress {
@@ -35,7 +41,7 @@ public final class RestoreProgress {
     }
 
     /** @param source the options of {@code quorate restore} that say what is restored */
-    static void begin(ClusterCalls calls, ShardDescriptor shard, List<String> source) {
+    static void begin(ClusterCalls calls, ShardDescriptor shard, List<String> source, LogHistory original) {
         List<String> command = new ArrayList<>(List.of("restore", shard.shard().value()));
         command.addAll(source);
         Consensus engine = shard.consensus();
@@ -45,7 +51,15 @@ public final class RestoreProgress {
         Optional.ofNullable(engine.options().get(Consensus.CODING))
                 .ifPresent(shares -> command.addAll(List.of("--coding", shares)));
         command.add("--resume");
-        store(calls, markOf(shard).continuedBy(command, shard.generation()));
+        store(calls, markOf(shard).continuedBy(command, shard.generation(), !hadThisName(original, shard)));
+    }
+
+    /** Returns whether a log was written by an earlier shard of this name in this cluster. */
+    private static boolean hadThisName(LogHistory original, ShardDescriptor shard) {
+        return LongStream.range(1, shard.generation().created().value())
+                .mapToObj(earlier -> ShardDescriptor.groupId(shard.cluster(), shard.shard(), new Generation(earlier)))
+                .anyMatch(group -> original.lives().stream()
+                        .anyMatch(timeline -> timeline.group().equals(group)));
     }
 
     static void end(ClusterCalls calls, ShardDescriptor shard) {
@@ -72,6 +86,7 @@ public final class RestoreProgress {
      * @throws AdminException {@code UNSUPPORTED} if the metadata leader runs release 0.5 or earlier
      */
     public static BackupOps.Abandoned abort(ClusterAdmin admin, ShardId shard) {
+        separateCopies(admin.calls(), shard);
         try {
             return admin.calls().onMetadata(BackupOps.ABANDON, new BackupOps.Abandon(shard));
         } catch (AdminException e) {
@@ -82,6 +97,28 @@ public final class RestoreProgress {
                     AdminError.UNSUPPORTED,
                     "the metadata leader runs release 0.5 or earlier; upgrade it, or remove the shards of the restore",
                     e);
+        }
+    }
+
+    /** An operator promotes a kept shard as any standby. That must not make a copy the successor of its original. */
+    private static void separateCopies(ClusterCalls calls, ShardId shard) {
+        List<Mark> marks =
+                calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY).marks();
+        for (ShardId copy : UnfinishedRestore.loadedCopies(shard, marks, calls.shards(calls.deadline()))) {
+            try {
+                calls.onLeader(
+                        copy,
+                        LineageOperations.SEPARATE,
+                        new LineageOperations.Copy(copy, Optional.empty()),
+                        calls.deadline());
+            } catch (AdminException e) {
+                throw new AdminException(
+                        e.error(),
+                        "shard " + copy
+                                + " cannot be made an independent copy, so the restore is not aborted; repeat this once the shard has a leader, or remove it: "
+                                + e.getMessage(),
+                        e);
+            }
         }
     }
 }

@@ -139,7 +139,8 @@ public final class ShardRestore {
             ownReservations.add(reserved.descriptor().groupId());
         }
         if (reserved.awaitsState()) {
-            RestoreProgress.begin(calls, reserved.descriptor(), source);
+            RestoreProgress.begin(
+                    calls, reserved.descriptor(), source, archive.manifest().history());
         }
         return reserved;
     }

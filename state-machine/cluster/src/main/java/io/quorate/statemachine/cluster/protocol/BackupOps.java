@@ -3,6 +3,7 @@ package io.quorate.statemachine.cluster.protocol;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.change;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.read;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.topology.Generation;
@@ -88,7 +89,12 @@ public final class BackupOps {
 
         /** Returns this mark with the command that continues the restore of a shard. */
         public Mark continuedBy(List<String> command, Generation generation) {
-            Pending next = new Pending(generation.created().value(), command);
+            return continuedBy(command, generation, false);
+        }
+
+        /** The same for a shard that may be a {@linkplain Pending#copy copy}. */
+        public Mark continuedBy(List<String> command, Generation generation, boolean copy) {
+            Pending next = new Pending(generation.created().value(), command, copy);
             return new Mark(shard, backup, group, stage, files, Optional.of(next));
         }
 
@@ -113,8 +119,10 @@ public final class BackupOps {
      *
      * @param generation that of the restored shard, which tells one that is not created yet from one that was removed
      * @param command the arguments after {@code quorate} that continue the restore; they hold no secret
+     * @param copy whether the shard has a log that must never take its original's place
      */
-    public record Pending(long generation, List<String> command) {
+    public record Pending(
+            long generation, List<String> command, @IfSet boolean copy) {
         public Pending {
             command = List.copyOf(command);
         }

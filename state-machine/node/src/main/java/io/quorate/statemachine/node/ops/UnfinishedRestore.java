@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 
 /**
  * A restore that has begun and not ended, as the marks and the shards in the metadata show it. It ends when each of its shards is finished or
- * removed. Pure.
+ * removed. Pure. API: internal.
  *
  * @param marks those of its unfinished shards
  */
-record UnfinishedRestore(List<Mark> marks) {
+public record UnfinishedRestore(List<Mark> marks) {
     private static final int MAX_NAMED = 10;
 
     static List<UnfinishedRestore> among(Collection<Mark> marks, Map<ShardId, ShardRecord> records) {
@@ -46,6 +46,21 @@ record UnfinishedRestore(List<Mark> marks) {
                 .values()
                 .stream()
                 .map(UnfinishedRestore::new)
+                .toList();
+    }
+
+    /** Returns the copies in a shard's unfinished restore that have their state, and that the restore has not opened. */
+    public static List<ShardId> loadedCopies(ShardId shard, List<Mark> marks, List<ShardRecord> shards) {
+        Map<ShardId, ShardRecord> records = shards.stream()
+                .collect(Collectors.toMap(record -> record.descriptor().shard(), record -> record));
+        return among(marks, records).stream()
+                .filter(restore -> restore.shards().contains(shard))
+                .flatMap(restore -> restore.marks().stream())
+                .filter(mark -> mark.stage() == Stage.PLANNED
+                        && mark.pending().filter(Pending::copy).isPresent())
+                .filter(mark -> owns(
+                        mark, Optional.ofNullable(records.get(mark.shard())).filter(record -> !record.awaitsState())))
+                .map(Mark::shard)
                 .toList();
     }
 

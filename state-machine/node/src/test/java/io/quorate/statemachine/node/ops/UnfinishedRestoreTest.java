@@ -92,6 +92,27 @@ class UnfinishedRestoreTest {
     }
 
     @Test
+    void anAbortSeparatesOnlyTheLoadedCopiesOfItsOwnRestore() {
+        List<Mark> marks = List.of(
+                ofRelease05("loaded", 1).continuedBy(COMMAND, Generation.FIRST, true),
+                ofRelease05("empty", 1).continuedBy(COMMAND, Generation.FIRST, true),
+                ofRelease05("replaced", 1).continuedBy(COMMAND, Generation.FIRST, true),
+                ofRelease05("other", 1).continuedBy(List.of("another"), Generation.FIRST, true),
+                mark("successor", 1));
+        List<ShardRecord> shards = List.of(
+                shard("loaded", 1, State.ACTIVE),
+                shard("empty", 1, State.CREATING).on(ShardRecord.AWAITED),
+                shard("replaced", 2, State.ACTIVE),
+                shard("other", 1, State.ACTIVE),
+                shard("successor", 1, State.ACTIVE));
+
+        assertThat(UnfinishedRestore.loadedCopies(new ShardId("empty"), marks, shards))
+                .containsExactly(new ShardId("loaded"));
+        assertThat(UnfinishedRestore.loadedCopies(new ShardId("replaced"), marks, shards))
+                .isEmpty();
+    }
+
+    @Test
     void withoutARecordedCommandTheOperatorNamesTheSource() {
         List<ClusterFinding> found = findings(
                 List.of(ofRelease05("a", 1), ofRelease05("gone", 1)),
