@@ -14,6 +14,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps.Stage;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ClusterObjects;
 import io.quorate.statemachine.node.NodeModules;
@@ -25,6 +26,8 @@ import io.quorate.topology.Consensus;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.LogLife;
 import io.quorate.wal.stripe.StripeForm;
 import io.quorate.wal.stripe.TierPolicy;
 import io.quorate.wal.stripe.store.NewObject;
@@ -144,12 +147,22 @@ final class RestoredShard {
                                         + ", or remove it if you do not need its data"));
     }
 
+    /** A shard that an aborted restore has left a standby has no primary. */
     private boolean isStandbyNow() {
         try {
-            return calls.locateLeader(record.descriptor()).isStandby();
+            ReplicaStatus leader = calls.locateLeader(record.descriptor());
+            return leader.isStandby() && (record.firstState().isEmpty() || hasTakenWrites(leader));
         } catch (AdminException noLeader) {
             return false; // The refusal must not wait for a shard that is down.
         }
+    }
+
+    private boolean hasTakenWrites(ReplicaStatus leader) {
+        return leader.history().map(LogHistory::decode).stream()
+                .flatMap(history -> history.lives().stream())
+                .map(LogLife::group)
+                .anyMatch(group -> group.equals(record.descriptor().chunkGroupId())
+                        || group.equals(record.descriptor().groupId()));
     }
 
     private AdminException split() {

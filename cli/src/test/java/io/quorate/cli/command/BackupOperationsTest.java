@@ -264,6 +264,10 @@ class BackupOperationsTest {
         shards.forEach(admin::removeShard);
         restoreUntil("loading shard c", admin, place, new RestoreOptions(shards, true, true, false));
         assertThat(cluster.run("restore c --abort")).contains("removed [c]", "kept [b]");
+        assertThat(cluster.expect(ExitCode.REFUSED, "backup restore --only b,c " + place)
+                        .err())
+                .contains("or remove it")
+                .doesNotContain("its primary");
 
         assertThat(cluster.expect(ExitCode.REFUSED, "backup restore --only a --as b " + place)
                         .err())

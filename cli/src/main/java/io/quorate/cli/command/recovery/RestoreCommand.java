@@ -177,7 +177,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                         + (left.kept().isEmpty()
                                 ? ""
                                 : "; kept " + left.kept()
-                                        + ", which may be standbys, or lack members, routes and striped files"));
+                                        + ", which may lack members, routes and striped files, and may take no writes until you run 'quorate standby promote'"));
     }
 
     /** Returns the options with which the status advises repeating this restore. */
