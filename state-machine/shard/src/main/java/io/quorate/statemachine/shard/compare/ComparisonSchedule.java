@@ -2,7 +2,11 @@ package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.shard.period.Periods;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Function;
 
 /** Decides when a shard's states are compared in the background. Pure; used by one thread at a time. */
 final class ComparisonSchedule {
@@ -20,6 +24,13 @@ final class ComparisonSchedule {
     ComparisonSchedule(Periods periods, long nowNanos) {
         this.periods = periods;
         lastNanos = nowNanos;
+    }
+
+    /** Returns the items in the order of their turns: the one whose last comparison is oldest comes first. */
+    static <T> List<T> inTurn(Collection<T> items, Function<T, ComparisonSchedule> schedule) {
+        List<T> ordered = new ArrayList<>(items);
+        ordered.sort((a, b) -> Long.signum(schedule.apply(a).lastNanos - schedule.apply(b).lastNanos));
+        return ordered;
     }
 
     boolean isDue(long nowNanos, long appliedIndex, boolean disputed) {

@@ -277,13 +277,15 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         }
     }
 
-    /** The shards take turns by ranges, so a large one delays no other for long. */
-    /** All shards are due after a restart, so a node that is short of CPU compares only one range in each search. */
+    /**
+     * The shards take turns by ranges, so a large one delays no other for long. All shards are due after a restart, so a node that is short
+     * of CPU compares only one range in each search.
+     */
     private void compareDueStates() {
         boolean more = true;
         while (more && closed.getCount() > 0) {
             more = false;
-            for (ComparedReplica replica : List.copyOf(replicas.values())) {
+            for (ComparedReplica replica : ComparisonSchedule.inTurn(replicas.values(), each -> each.schedule)) {
                 LogStatus status = replica.shard.status();
                 if (coordinates(replica, status)
                         && replica.schedule.isDue(System.nanoTime(), status.appliedIndex(), replica.isDisputed())) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.shard.period.Periods;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ComparisonScheduleTest {
@@ -37,6 +38,15 @@ class ComparisonScheduleTest {
 
         schedule.finished(0, 7, true, false, false);
         assertDueAfter(24 * 60, 7, false);
+    }
+
+    @Test
+    void aShardWithFurtherRangesComesAfterThoseThatHaveWaitedLonger() {
+        ComparisonSchedule other = new ComparisonSchedule(Periods.REAL, 1);
+        schedule.finished(MINUTE, 7, true, true, true);
+
+        assertThat(ComparisonSchedule.inTurn(List.of(schedule, other), each -> each))
+                .containsExactly(other, schedule);
     }
 
     @Test
