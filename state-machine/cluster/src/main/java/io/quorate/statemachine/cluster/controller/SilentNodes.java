@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * if the previous one went unanswered. A node that answers greetings but not calls gets one call at a time. Thread-safe.
  */
 final class SilentNodes {
-    /** An answered greeting vouches for its node for so long. */
+    /** An answered greeting or call vouches for its node for so long. */
     private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long FORGET_NANOS = TimeUnit.MINUTES.toNanos(5);
@@ -59,7 +59,9 @@ final class SilentNodes {
         }
         boolean timedOut = false;
         try {
-            return call.get();
+            R answer = call.get();
+            answered(node);
+            return answer;
         } catch (AdminException e) {
             timedOut = e.kind() == AdminError.NO_ANSWER;
             throw e;

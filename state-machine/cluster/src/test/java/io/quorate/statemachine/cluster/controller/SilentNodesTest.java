@@ -22,13 +22,14 @@ class SilentNodesTest {
 
     private final List<CompletableFuture<String>> greetings = new ArrayList<>();
     private Duration wait = Duration.ZERO;
+    private long nowNanos;
     private final SilentNodes nodes = new SilentNodes(
             peer -> {
                 greetings.add(new CompletableFuture<>());
                 return greetings.get(greetings.size() - 1);
             },
             () -> wait,
-            () -> 0);
+            () -> nowNanos);
 
     private void assertNotCalled() {
         assertThatThrownBy(() -> nodes.call(PEER, () -> "called")).hasMessageContaining("does not answer in time");
@@ -46,6 +47,17 @@ class SilentNodesTest {
 
         greetings.get(1).complete("hello");
         assertThat(nodes.call(PEER, () -> "called")).isEqualTo("called");
+    }
+
+    @Test
+    void aSlowCallThatWasAnsweredNeedsNoGreetingBeforeTheNextOne() {
+        assertNotCalled();
+        greetings.get(0).complete("hello");
+
+        nodes.call(PEER, () -> nowNanos += Duration.ofSeconds(5).toNanos());
+
+        assertThat(nodes.call(PEER, () -> "called")).isEqualTo("called");
+        assertThat(greetings).hasSize(1);
     }
 
     @Test
