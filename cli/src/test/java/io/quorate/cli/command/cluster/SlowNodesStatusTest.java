@@ -9,10 +9,12 @@ import static io.quorate.cli.command.cluster.StatusSummaryTest.shards;
 import static io.quorate.cli.command.cluster.StatusSummaryTest.up;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -70,6 +72,36 @@ class SlowNodesStatusTest {
         assertThat(summary.messages(Code.METADATA_UNAVAILABLE, Code.NODE_STARTING, Code.NODE_DOWN))
                 .hasSize(3);
         assertThat(advisedCommands(summary)).isEmpty();
+    }
+
+    /** Returns the status of an overloaded n1, whose monitor has had no answer from the other nodes for some time. */
+    private static StatusSummary afterSilenceOf(Duration silence) {
+        ObjectNode survivor = overloaded(1, 0);
+        List<ObjectNode> silent = List.of(down(2).put("timedOut", true), down(3).put("timedOut", true));
+        ArrayNode seen = survivor.putObject("health")
+                .put("observer", "n1")
+                .put("trustsTimers", true)
+                .put("reachesMajority", false)
+                .<ObjectNode>set("replicas", survivor.arrayNode())
+                .putArray("nodes");
+        for (int node = 2; node <= 3; node++) {
+            seen.addObject()
+                    .put("node", "n" + node)
+                    .put("state", "UNKNOWN")
+                    .put("cause", "CUT_OFF")
+                    .put("reason", "it does not answer")
+                    .put("forMillis", silence.toMillis())
+                    .put("address", silent.get(node - 2).get("address").asText())
+                    .put("answers", false)
+                    .set("peer", up(node).get("peer"));
+        }
+        return ofTwoShards(survivor, silent.get(0), silent.get(1));
+    }
+
+    @Test
+    void anOverloadedSurvivorDoesNotHideALostMajorityPermanently() {
+        assertThat(advisedCommands(afterSilenceOf(Duration.ofMinutes(1)))).isEmpty();
+        assertThat(advisedCommands(afterSilenceOf(Duration.ofMinutes(5)))).contains("recover", "nodes");
     }
 
     @Test

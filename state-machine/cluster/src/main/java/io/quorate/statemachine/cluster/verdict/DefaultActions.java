@@ -43,6 +43,13 @@ final class DefaultActions {
                 inspect("If that stalls, give the nodes more CPU or less load, and read their logs."));
     }
 
+    /** Returns the steps for a node whose calls time out, which they also do if its machine is gone. */
+    static List<NextAction> ofLateNode() {
+        List<NextAction> steps = new ArrayList<>(ofSlowNodes());
+        steps.add(inspect("If the node stays silent, check whether its machine runs and can be reached."));
+        return steps;
+    }
+
     /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
     static List<NextAction> ofUnnamedNode(Code code, String address) {
         return code == Code.NODE_DOWN
@@ -124,7 +131,9 @@ final class DefaultActions {
             case NODE_DOWN ->
                 List.of(
                         start(node),
-                        run("nodes", "replace", node, "{address}").explained("If it is permanently lost, replace it."));
+                        run("nodes", "replace", node, "{address}")
+                                .explained(
+                                        "A starting node may not answer for minutes. If it is permanently lost, replace it."));
             case NODE_NOT_SERVING ->
                 List.of(
                         run("repair")

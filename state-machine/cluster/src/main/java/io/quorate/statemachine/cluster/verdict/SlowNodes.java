@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ShardCondition.Member;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,9 +13,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Tells the nodes that are only slow from those that may be lost, so that no finding advises giving them up. Pure. */
 public final class SlowNodes {
+    /** No shortage of CPU explains such a silence. Calls to a machine that is switched off also end with a timeout. */
+    private static final Duration LONGEST_LATENESS = Duration.ofMinutes(5);
+
+    private static final Set<String> SILENT_STATES = Set.of("FAILED", "UNKNOWN");
+
     private final boolean onlyTimeouts;
     private final Set<String> overloaded;
     private final Set<String> starting;
@@ -30,7 +37,8 @@ public final class SlowNodes {
         this.late = census.silent().stream()
                 .filter(Census.Silent::timedOut)
                 .map(Census.Silent::address)
-                .filter(address -> !overloaded.isEmpty() || answersPolls(census, address))
+                .filter(address ->
+                        answersPolls(census, address) || !overloaded.isEmpty() && !isLongSilent(census, address))
                 .collect(Collectors.toSet());
     }
 
@@ -43,12 +51,23 @@ public final class SlowNodes {
     }
 
     private static boolean answersPolls(Census census, String address) {
+        return observations(census, address).anyMatch(seen -> seen.answers().orElse(false));
+    }
+
+    /** A node without a monitor is unknown also while it answers, so the time in that state says nothing about it. */
+    private static boolean isLongSilent(Census census, String address) {
+        return observations(census, address)
+                .anyMatch(seen -> SILENT_STATES.contains(seen.state())
+                        && !seen.cause().equals("NO_MONITOR")
+                        && seen.forMillis() >= LONGEST_LATENESS.toMillis());
+    }
+
+    private static Stream<NodeStatus.Observation> observations(Census census, String address) {
         return census.nodes().stream()
                 .map(NodeStatus::health)
                 .flatMap(Optional::stream)
                 .flatMap(monitor -> monitor.nodes().stream())
-                .anyMatch(seen -> seen.address().equals(Optional.of(address))
-                        && seen.answers().orElse(false));
+                .filter(seen -> seen.address().equals(Optional.of(address)));
     }
 
     /** Returns whether a census would learn more if it waited longer for its answers. */
@@ -83,7 +102,7 @@ public final class SlowNodes {
         return Optional.of(address)
                 .filter(late::contains)
                 .map(any -> new ClusterFinding(
-                        Code.NODE_DOWN, name, "", name + " does not answer in time", DefaultActions.ofSlowNodes()));
+                        Code.NODE_DOWN, name, "", name + " does not answer in time", DefaultActions.ofLateNode()));
     }
 
     /** Returns whether a shard takes no writes only because it waits for slow nodes. */
@@ -110,7 +129,7 @@ public final class SlowNodes {
         boolean explains = findings.stream()
                 .anyMatch(finding -> finding.code() == Code.NODE_STARTING
                         || finding.code() == Code.REPLICA_BEHIND
-                        || finding.actions().equals(DefaultActions.ofSlowNodes()));
+                        || finding.actions().containsAll(DefaultActions.ofSlowNodes()));
         findings.removeIf(finding -> finding.code() == Code.NODE_OVERLOADED && !explains);
     }
 
