@@ -104,6 +104,32 @@ class SlowNodesStatusTest {
         assertThat(advisedCommands(afterSilenceOf(Duration.ofMinutes(5)))).contains("recover", "nodes");
     }
 
+    /** Returns a node that follows n3 in both shards, in the brief form of the HTTP API. */
+    private static ObjectNode followingBriefly(int node) {
+        ObjectNode status = up(node, replica("meta", node, 3), replica("orders", node, 3));
+        status.get("shards").forEach(replica -> ((ObjectNode) replica).putArray("peers"));
+        return status;
+    }
+
+    @Test
+    void followersOfALateLeaderCountAlthoughTheyListNoMembers() {
+        StatusSummary summary = ofTwoShards(
+                reporting(followingBriefly(1), Code.NODE_OVERLOADED),
+                followingBriefly(2),
+                down(3).put("timedOut", true));
+
+        assertThat(summary.messages(Code.SHARDS_RECOVERING)).hasSize(1);
+        assertThat(advisedCommands(summary)).isEmpty();
+    }
+
+    @Test
+    void aMajorityThatStillFollowsASilentLeaderNeedsNoRecovery() {
+        StatusSummary summary = ofTwoShards(followingBriefly(1), followingBriefly(2), down(3).put("timedOut", true));
+
+        assertThat(summary.messages(Code.SHARD_DOWN)).isNotEmpty();
+        assertThat(advisedCommands(summary)).containsExactly("nodes");
+    }
+
     @Test
     void aMajorityThatIsDownStillNeedsARecovery() {
         assertThat(advisedCommands(ofTwoShards(overloaded(1, 0), down(2), down(3))))

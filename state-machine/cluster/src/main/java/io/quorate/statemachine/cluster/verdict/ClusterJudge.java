@@ -444,6 +444,9 @@ final class ClusterJudge {
                     .toList();
             return DefaultActions.ofHaltedShard(shard.name(), shard.haltedAt().get(), absent);
         }
+        if (SlowNodes.followSilentLeader(shard)) {
+            return DefaultActions.ofSilentLeader();
+        }
         return isOnlyDamaged(shard)
                 ? DefaultActions.ofDamagedShard(shard.name())
                 : DefaultActions.of(Code.SHARD_DOWN, "", shard.name());

@@ -50,6 +50,13 @@ final class DefaultActions {
         return steps;
     }
 
+    /** Returns the steps for a shard whose majority works, but still follows a leader that does not answer the caller. */
+    static List<NextAction> ofSilentLeader() {
+        return List.of(
+                WAIT.explained("Wait until the leader answers, or the other voters have replaced it."),
+                inspect("If they keep following it, check the network between here and the leader's node."));
+    }
+
     /** Returns the steps for a node that is known only by its address. It cannot be replaced, which takes a name. */
     static List<NextAction> ofUnnamedNode(Code code, String address) {
         return code == Code.NODE_DOWN

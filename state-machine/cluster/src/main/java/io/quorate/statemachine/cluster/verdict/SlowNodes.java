@@ -3,8 +3,10 @@ package io.quorate.statemachine.cluster.verdict;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.cluster.status.NodeStatus;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.cluster.verdict.ShardCondition.Member;
+import io.quorate.topology.PeerId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -94,7 +96,12 @@ public final class SlowNodes {
                 metadata.isPresent() || waits ? "" : ": no node that answers holds it; add one that does to --server";
         ClusterFinding finding =
                 new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "the cluster's metadata cannot be read" + hint);
-        return waits ? finding.withActions(DefaultActions.ofSlowNodes()) : finding;
+        if (waits) {
+            return finding.withActions(DefaultActions.ofSlowNodes());
+        }
+        return metadata.filter(SlowNodes::followSilentLeader).isPresent()
+                ? finding.withActions(DefaultActions.ofSilentLeader())
+                : finding;
     }
 
     /** Returns the finding for a silent node, if it is only late. */
@@ -140,15 +147,39 @@ public final class SlowNodes {
 
     /** Returns whether a shard has enough voters that work or will work, and some of them are on slow nodes. */
     private boolean delay(ShardCondition shard) {
-        List<Member> voters = shard.members().stream()
-                .filter(member -> member.peer().role().votes())
-                .toList();
+        List<Member> voters = votersOf(shard);
         Predicate<Member> able = member -> hidesReplica(member)
-                || member.works() && !member.replica().orElseThrow().peers().isEmpty();
+                || member.works() && hasJoined(member.replica().orElseThrow());
         return voters.stream().filter(able).count() > voters.size() / 2
                 && voters.stream()
                         .filter(able)
                         .anyMatch(member -> hidesReplica(member) || overloaded.contains(member.node()));
+    }
+
+    /** In the brief status that the HTTP API asks for, a follower that knows its leader lists no members. */
+    private static boolean hasJoined(ReplicaStatus replica) {
+        return !replica.peers().isEmpty() || replica.leader().isPresent();
+    }
+
+    /** Returns whether a majority of the voters works, and still follows a leader whose node is silent. They wait longer for a slow one. */
+    static boolean followSilentLeader(ShardCondition shard) {
+        Set<PeerId> silent = shard.members().stream()
+                .filter(member -> !member.nodeAnswers())
+                .map(member -> member.peer().id())
+                .collect(Collectors.toSet());
+        List<Member> voters = votersOf(shard);
+        long following = voters.stream()
+                .filter(Member::works)
+                .flatMap(member -> member.replica().orElseThrow().leader().stream())
+                .filter(silent::contains)
+                .count();
+        return following > voters.size() / 2;
+    }
+
+    private static List<Member> votersOf(ShardCondition shard) {
+        return shard.members().stream()
+                .filter(member -> member.peer().role().votes())
+                .toList();
     }
 
     private ClusterFinding progress(long serving, long delayed, int shards) {
