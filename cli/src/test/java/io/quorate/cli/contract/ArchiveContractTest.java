@@ -79,12 +79,12 @@ class ArchiveContractTest extends CopyContract {
 
         @Override
         public boolean refuses(Shard rival) {
-            Answer start = rival.command("archive start %s " + place + " --flush 1s");
+            CopyAnswer start = rival.command("archive start %s " + place + " --flush 1s");
             return start.isRefused() || start.succeeded() && rival.isTurnedAway("archive");
         }
 
         @Override
-        public Answer stop() {
+        public CopyAnswer stop() {
             return source.command("archive stop %s --yes");
         }
 
@@ -127,7 +127,7 @@ class ArchiveContractTest extends CopyContract {
         @Override
         public boolean admitsShortRestore() {
             source.put("late");
-            Answer answer = restore(sites.staging(), sites.newName(), " --to-time " + Instant.now())
+            CopyAnswer answer = restore(sites.staging(), sites.newName(), " --to-time " + Instant.now())
                     .answer();
             return !answer.required().flag("complete") && answer.warnsOf(noun());
         }

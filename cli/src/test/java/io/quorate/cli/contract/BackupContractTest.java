@@ -85,7 +85,7 @@ class BackupContractTest extends CopyContract {
         }
 
         @Override
-        public Answer stop() {
+        public CopyAnswer stop() {
             return source.command("backup schedule --remove");
         }
 
@@ -124,7 +124,7 @@ class BackupContractTest extends CopyContract {
         @Override
         public boolean admitsShortRestore() {
             Shard later = newSource();
-            Answer answer = Answer.of(
+            CopyAnswer answer = CopyAnswer.of(
                     sites.away(), "backup restore " + place + " --only " + source.name() + "," + later.name());
             return !answer.succeeded() && answer.run().out().contains(later.name());
         }

@@ -14,7 +14,7 @@ interface Copy {
     }
 
     /** A shard that was made from a copy, and what the command answered. */
-    record Restored(Shard shard, Answer answer) {}
+    record Restored(Shard shard, CopyAnswer answer) {}
 
     /** The word by which warnings name the copy. */
     String noun();
@@ -35,7 +35,7 @@ interface Copy {
     boolean refuses(Shard rival);
 
     /** Ends the copy in the way that the manual describes. */
-    Answer stop();
+    CopyAnswer stop();
 
     /** Returns the shard without which the copy cannot go on. */
     Shard dependsOn();

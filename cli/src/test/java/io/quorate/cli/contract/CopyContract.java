@@ -206,7 +206,7 @@ abstract class CopyContract {
         assertCompleteOrAnnounced(copy, copy.dependsOn().command("shards remove %s --yes"));
     }
 
-    private static void assertCompleteOrAnnounced(Copy copy, Answer end) {
+    private static void assertCompleteOrAnnounced(Copy copy, CopyAnswer end) {
         if (!end.required().warnsOf(copy.noun())) {
             assertThat(copy.keys()).as("after %s", end).containsExactlyInAnyOrder("early", "late");
         }

@@ -25,12 +25,12 @@ class MirrorContractTest extends CopyContract {
         return Optional.of("the target of a mirror serves all the time, and has its own declarations");
     }
 
-    private static Answer mirror(Shard from, Shard to, String options) {
+    private static CopyAnswer mirror(Shard from, Shard to, String options) {
         return from.command("mirror %s " + to.site().servers() + " --once --into " + to.name() + options);
     }
 
     /** Runs the first command on slots that a refusal advises, and then the mirror under the name of the slot that it creates. */
-    private static void followAdvice(Answer refusal, Shard from, Shard to) {
+    private static void followAdvice(CopyAnswer refusal, Shard from, Shard to) {
         assertThat(refusal.isRefused()).as("%s", refusal).isTrue();
         String name = "for-" + to.name() + "-" + from.name();
         String step = ADVICE.matcher(refusal.run().out())
@@ -179,7 +179,7 @@ class MirrorContractTest extends CopyContract {
         }
 
         @Override
-        public Answer stop() {
+        public CopyAnswer stop() {
             return source.command("slots drop %s mirror --yes");
         }
 

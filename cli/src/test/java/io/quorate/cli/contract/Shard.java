@@ -48,8 +48,8 @@ record Shard(LocalCluster site, String name) {
     }
 
     /** Runs a command in the shard's cluster. The first {@code %s} stands for the shard. */
-    Answer command(String line) {
-        return Answer.of(site, line.replaceFirst("%s", name));
+    CopyAnswer command(String line) {
+        return CopyAnswer.of(site, line.replaceFirst("%s", name));
     }
 
     void put(String... keys) {

@@ -47,7 +47,7 @@ class SnapshotContractTest extends CopyContract {
             this.source = source;
         }
 
-        private Answer take(Shard of, String options) {
+        private CopyAnswer take(Shard of, String options) {
             return vault.command(
                     "raid snapshot %s snapshot --redundancy raid1:2 --chunk 4KiB --of " + of.name() + options);
         }
@@ -93,7 +93,7 @@ class SnapshotContractTest extends CopyContract {
 
         /** Nothing runs that could be stopped. The last snapshot is the end, and must have every write before it. */
         @Override
-        public Answer stop() {
+        public CopyAnswer stop() {
             return take(source, " --replace");
         }
 

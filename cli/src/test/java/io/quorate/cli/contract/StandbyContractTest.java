@@ -42,7 +42,7 @@ class StandbyContractTest extends CopyContract {
             attach(source, pace == Pace.PROMPT ? "" : " --linger 1s").required();
         }
 
-        private Answer attach(Shard primary, String options) {
+        private CopyAnswer attach(Shard primary, String options) {
             return primary.command("standby attach %s " + standby.site().servers() + options);
         }
 
@@ -83,7 +83,7 @@ class StandbyContractTest extends CopyContract {
         }
 
         @Override
-        public Answer stop() {
+        public CopyAnswer stop() {
             return source.command("standby detach %s --yes");
         }
 

@@ -64,7 +64,7 @@ final class Context {
         return elapsed(since, millis) && elapsed(since, stretch(millis, loads.highestOf(members)));
     }
 
-    private long stretch(long millis, Load other) {
+    private long stretch(long millis, NodeLoad other) {
         return millis + loads.extraMillis(millis, other, settings);
     }
 

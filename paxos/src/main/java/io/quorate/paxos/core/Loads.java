@@ -10,9 +10,9 @@ import java.util.Map;
  *
  * @param peers the reachable peers that have reported a load
  */
-public record Loads(Load own, Map<PeerId, Load> peers) {
+public record Loads(NodeLoad own, Map<PeerId, NodeLoad> peers) {
     /** No node is behind. */
-    public static final Loads NONE = new Loads(Load.NONE, Map.of());
+    public static final Loads NONE = new Loads(NodeLoad.NONE, Map.of());
 
     /** A message waits in a node's queue when it arrives, after its write, and before it leaves in a shared packet. */
     private static final int WAITS_PER_NODE = 3;
@@ -21,12 +21,12 @@ public record Loads(Load own, Map<PeerId, Load> peers) {
         peers = Map.copyOf(peers);
     }
 
-    Load of(PeerId peer) {
-        return peers.getOrDefault(peer, Load.NONE);
+    NodeLoad of(PeerId peer) {
+        return peers.getOrDefault(peer, NodeLoad.NONE);
     }
 
-    Load highestOf(MemberSet configuration) {
-        Load highest = Load.NONE;
+    NodeLoad highestOf(MemberSet configuration) {
+        NodeLoad highest = NodeLoad.NONE;
         if (!peers.isEmpty()) {
             for (Peer member : configuration.members()) {
                 highest = highest.max(of(member.id()));
@@ -39,8 +39,8 @@ public record Loads(Load own, Map<PeerId, Load> peers) {
      * Returns the time to add to a timeout for an exchange between this node and another; zero if both keep up. A short timeout leads to
      * a retry, and grows with the slowdown. A long one ends a leadership or a campaign, and grows as the allowed silence does.
      */
-    long extraMillis(long timeoutMillis, Load other, PaxosSettings settings) {
-        Load higher = own.max(other);
+    long extraMillis(long timeoutMillis, NodeLoad other, PaxosSettings settings) {
+        NodeLoad higher = own.max(other);
         long forCpu = timeoutMillis < 2 * settings.paceMillis()
                 ? (higher.slowdown() - 1) * timeoutMillis
                 : (higher.silentTimeouts() - 1) * settings.electionTimeoutMillis();

@@ -37,7 +37,7 @@ public final class PeerLiveness {
         boolean pinged;
 
         OptionalLong start = OptionalLong.empty();
-        Load load = Load.NONE;
+        NodeLoad load = NodeLoad.NONE;
         long brokeAt = Long.MIN_VALUE;
         long heardAt;
         long wantedUntil;
@@ -46,7 +46,7 @@ public final class PeerLiveness {
     private final Map<PeerId, Link> links = new TreeMap<>();
     private final long timeoutMillis;
     private final Output output;
-    private Load load = Load.NONE;
+    private NodeLoad load = NodeLoad.NONE;
     private long slowedAt;
     private long start;
     private long tickedAt;
@@ -87,17 +87,17 @@ public final class PeerLiveness {
     }
 
     /** Sets this node's load, which the next pings report. A slowdown is kept for some time, because the work comes in bursts. */
-    public void setLoad(Load own) {
+    public void setLoad(NodeLoad own) {
         boolean keeps = own.slowdown() < load.slowdown() && tickedAt - slowedAt < SLOWDOWN_TIMEOUTS * timeoutMillis;
         slowedAt = keeps ? slowedAt : tickedAt;
-        load = keeps ? new Load(own.queueMillis(), load.slowdown()) : own;
+        load = keeps ? new NodeLoad(own.queueMillis(), load.slowdown()) : own;
     }
 
     /** Returns the loads of this node and of its reachable peers, for {@link PaxosReplica#setLoads}. */
     public Loads loads() {
-        Map<PeerId, Load> peers = new TreeMap<>();
+        Map<PeerId, NodeLoad> peers = new TreeMap<>();
         links.forEach((peer, link) -> {
-            if (link.reachable && !link.load.equals(Load.NONE)) {
+            if (link.reachable && !link.load.equals(NodeLoad.NONE)) {
                 peers.put(peer, link.load);
             }
         });

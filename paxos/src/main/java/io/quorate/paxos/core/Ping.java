@@ -8,9 +8,9 @@ package io.quorate.paxos.core;
  * @param watching true if the sender wants pings in return
  * @param load how far the sender is behind
  */
-public record Ping(long start, boolean hearsYou, boolean watching, Load load) {
+public record Ping(long start, boolean hearsYou, boolean watching, NodeLoad load) {
     /** For a sender that keeps up. */
     public Ping(long start, boolean hearsYou, boolean watching) {
-        this(start, hearsYou, watching, Load.NONE);
+        this(start, hearsYou, watching, NodeLoad.NONE);
     }
 }

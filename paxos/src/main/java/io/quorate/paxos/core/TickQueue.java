@@ -17,7 +17,7 @@ public final class TickQueue {
 
     public TickQueue(long now, long tickMillis) {
         this.tickMillis = tickMillis;
-        this.queuedAt = now - Load.MAX_SLOWDOWN * tickMillis;
+        this.queuedAt = now - NodeLoad.MAX_SLOWDOWN * tickMillis;
         this.ranAt = now;
     }
 

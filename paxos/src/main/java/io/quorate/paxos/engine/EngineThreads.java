@@ -1,6 +1,6 @@
 package io.quorate.paxos.engine;
 
-import io.quorate.paxos.core.Load;
+import io.quorate.paxos.core.NodeLoad;
 import io.quorate.paxos.core.TickQueue;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.RunningClock;
@@ -96,8 +96,8 @@ final class EngineThreads {
     }
 
     /** Returns how far this node is behind. */
-    Load load() {
-        return new Load(ticks.delayMillis(now()), owner.cpu().slowdown());
+    NodeLoad load() {
+        return new NodeLoad(ticks.delayMillis(now()), owner.cpu().slowdown());
     }
 
     /** Returns the pool of the {@linkplain io.quorate.wal.engine.EventLoop event loops}, on which nothing may block. */

@@ -2,8 +2,8 @@ package io.quorate.paxos.wire;
 
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
-import io.quorate.paxos.core.Load;
 import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.NodeLoad;
 import io.quorate.paxos.core.Ping;
 import io.quorate.paxos.core.Vote;
 import io.quorate.wal.codec.Decoder;
@@ -27,7 +27,7 @@ import java.util.UUID;
  * u32   CRC32C of all before
  * </pre>
  *
- * <p>A ping's {@link Load}, unless it is {@link Load#NONE}, is the first item of the list: a probe for the group 0, whose ballot is (0,
+ * <p>A ping's {@link NodeLoad}, unless it is {@link NodeLoad#NONE}, is the first item of the list: a probe for the group 0, whose ballot is (0,
  * slowdown, 0) and whose number is the wait in the queue. Release 0.5 and earlier drop it, as they do any message for an unknown group.
  */
 public final class PacketCodec {
@@ -63,8 +63,8 @@ public final class PacketCodec {
     }
 
     private static List<Packet.Item> itemsWithLoad(Packet packet) {
-        Load load = packet.ping().map(Ping::load).orElse(Load.NONE);
-        if (load.equals(Load.NONE)) {
+        NodeLoad load = packet.ping().map(Ping::load).orElse(NodeLoad.NONE);
+        if (load.equals(NodeLoad.NONE)) {
             return packet.items();
         }
         List<Packet.Item> items = new ArrayList<>(packet.items());
@@ -82,8 +82,8 @@ public final class PacketCodec {
             return packet;
         }
         Ping ping = packet.ping().get();
-        Load load = new Load(report.number(), (int)
-                Math.min(Load.MAX_SLOWDOWN, report.ballot().round()));
+        NodeLoad load = new NodeLoad(report.number(), (int)
+                Math.min(NodeLoad.MAX_SLOWDOWN, report.ballot().round()));
         return new Packet(
                 packet.from(),
                 packet.fromAddress(),

@@ -57,7 +57,7 @@ class PeerLivenessTest {
 
     @Test
     void aPeerThatIsShortOfCpuMayBeSilentForLongerButNotPermanently() {
-        Load load = new Load(700, 3);
+        NodeLoad load = new NodeLoad(700, 3);
         liveness.receive(0, PEER, new Ping(5, true, true, load));
         tick(0, 9 * TIMEOUT - 10);
         assertThat(liveness.loads().peers()).containsOnlyKeys(PEER).containsValue(load);
@@ -69,7 +69,7 @@ class PeerLivenessTest {
 
     @Test
     void theStreamToASlowPeerCountsAsBrokenOnlyIfTheNextAttemptFailsSoon() {
-        liveness.receive(0, PEER, new Ping(5, true, true, new Load(0, 30)));
+        liveness.receive(0, PEER, new Ping(5, true, true, new NodeLoad(0, 30)));
         pings.clear();
         liveness.streamBroke(PEER);
         assertThat(pings).hasSize(1);
@@ -83,13 +83,13 @@ class PeerLivenessTest {
 
     @Test
     void aSlowdownIsReportedForTenTimeoutsAfterItsEnd() {
-        liveness.setLoad(new Load(700, 4));
+        liveness.setLoad(new NodeLoad(700, 4));
         tick(0, 10 * TIMEOUT - 10);
-        liveness.setLoad(Load.NONE);
-        assertThat(liveness.loads().own()).isEqualTo(new Load(0, 4));
+        liveness.setLoad(NodeLoad.NONE);
+        assertThat(liveness.loads().own()).isEqualTo(new NodeLoad(0, 4));
 
         liveness.tick(10 * TIMEOUT);
-        liveness.setLoad(Load.NONE);
+        liveness.setLoad(NodeLoad.NONE);
         assertThat(liveness.loads()).isEqualTo(Loads.NONE);
     }
 

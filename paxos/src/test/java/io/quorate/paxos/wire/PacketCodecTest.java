@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.paxos.core.Ballot;
 import io.quorate.paxos.core.Entry;
-import io.quorate.paxos.core.Load;
 import io.quorate.paxos.core.Message;
+import io.quorate.paxos.core.NodeLoad;
 import io.quorate.paxos.core.Ping;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
@@ -82,7 +82,7 @@ class PacketCodecTest {
     @Example
     void aLoadTravelsAsAMessageThatOlderReleasesDrop() {
         Packet any = new Values(1).packet(List.of());
-        BiFunction<Load, List<Packet.Item>, Bytes> encode = (load, items) -> PacketCodec.encode(new Packet(
+        BiFunction<NodeLoad, List<Packet.Item>, Bytes> encode = (load, items) -> PacketCodec.encode(new Packet(
                 any.from(),
                 any.fromAddress(),
                 any.to(),
@@ -91,7 +91,8 @@ class PacketCodecTest {
                 items));
         Packet.Item forNoGroup = new Packet.Item(new UUID(0, 0), new Message.Probe(new Ballot(0, 4, 0), 700));
 
-        assertThat(encode.apply(new Load(700, 4), List.of())).isEqualTo(encode.apply(Load.NONE, List.of(forNoGroup)));
+        assertThat(encode.apply(new NodeLoad(700, 4), List.of()))
+                .isEqualTo(encode.apply(NodeLoad.NONE, List.of(forNoGroup)));
     }
 
     @Example

@@ -2,6 +2,7 @@ package io.quorate.cli.bench.quorate;
 
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.status.MetadataCopy;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.service.AdminException;
@@ -21,6 +22,10 @@ import org.slf4j.LoggerFactory;
 final class ElectionCount implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(ElectionCount.class);
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    /** The cheapest status that lists all replicas. No metadata is newer than this revision, so none is sent. */
+    private static final StatusRequest BRIEF =
+            new StatusRequest(Optional.empty(), Optional.of(new MetadataCopy.Revision(Long.MAX_VALUE, 0)));
 
     private final AdminClient client = new AdminClient(Optional.empty());
     private final List<String> addresses;
@@ -46,7 +51,7 @@ final class ElectionCount implements AutoCloseable {
     void poll() {
         for (String address : addresses) {
             try {
-                client.call(address, StatusRequest.STATUS, StatusRequest.ALL, TIMEOUT)
+                client.call(address, StatusRequest.STATUS, BRIEF, TIMEOUT)
                         .shards()
                         .forEach(this::note);
             } catch (AdminException e) {

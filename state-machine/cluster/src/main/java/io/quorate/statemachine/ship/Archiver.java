@@ -186,7 +186,7 @@ final class Archiver extends RetryingSender {
             source.checkLeads();
             upkeep.publish(archive.manifest());
             oldestBase = archive.manifest().oldestBase();
-            Optional<GatheredEntries> gathered = gather(archive, next);
+            Optional<ArchiveBuffer> gathered = gather(archive, next);
             config.checkArchivePlace(target.place());
             if (gathered.isPresent() && !gathered.get().isEmpty()) {
                 if (!write(archive, gathered.get())) {
@@ -217,7 +217,7 @@ final class Archiver extends RetryingSender {
     }
 
     /** Follows the write of what was gathered: tells those who wait for it, and ends if nothing more is to be written. */
-    private void settle(Archive archive, GatheredEntries gathered) throws IOException {
+    private void settle(Archive archive, ArchiveBuffer gathered) throws IOException {
         if (closed || archive.manifest().version() == 0) {
             if (gathered.stopped || leaving.isPresent()) {
                 closed = true;
@@ -261,8 +261,8 @@ final class Archiver extends RetryingSender {
     }
 
     /** Waits for entries, and for some time for more of them. Empty if the log does not reach back that far. */
-    private Optional<GatheredEntries> gather(Archive archive, Lsn from) throws IOException {
-        GatheredEntries gathered = new GatheredEntries(from);
+    private Optional<ArchiveBuffer> gather(Archive archive, Lsn from) throws IOException {
+        ArchiveBuffer gathered = new ArchiveBuffer(from);
         Lsn end = source.shard().status().applied(); // what is there already shares an object, however urgent
         long begin = System.nanoTime();
         while (!closed && gathered.records.size() < OBJECT_BYTES) {
@@ -289,10 +289,10 @@ final class Archiver extends RetryingSender {
             }
             check(archive);
         }
-        return Optional.of(closed ? new GatheredEntries(from) : gathered);
+        return Optional.of(closed ? new ArchiveBuffer(from) : gathered);
     }
 
-    private boolean endsGathering(GatheredEntries gathered, ArchiveManifest manifest, boolean caughtUp) {
+    private boolean endsGathering(ArchiveBuffer gathered, ArchiveManifest manifest, boolean caughtUp) {
         // Until the first manifest is confirmed, any empty directory passes for the archive.
         return gathered.stopped
                 || hasLeftBefore(gathered.next)
@@ -302,7 +302,7 @@ final class Archiver extends RetryingSender {
     }
 
     /** Returns false if the log cannot be read from there. A leader that is deposed keeps what it has read, because it may have no successor. */
-    private boolean readInto(GatheredEntries gathered, Archive archive) throws IOException {
+    private boolean readInto(ArchiveBuffer gathered, Archive archive) throws IOException {
         long asked = System.nanoTime();
         try {
             source.checkLeads();
@@ -322,8 +322,7 @@ final class Archiver extends RetryingSender {
         }
     }
 
-    private void add(List<LogEntry> read, GatheredEntries gathered, Archive archive, long askedNanos)
-            throws IOException {
+    private void add(List<LogEntry> read, ArchiveBuffer gathered, Archive archive, long askedNanos) throws IOException {
         List<LogEntry> entries = source.beforeStop(read);
         if (!entries.isEmpty()) {
             date(archive, entries);
@@ -381,7 +380,7 @@ final class Archiver extends RetryingSender {
         return Long.toHexString(random.nextLong());
     }
 
-    private boolean write(Archive archive, GatheredEntries gathered) throws IOException {
+    private boolean write(Archive archive, ArchiveBuffer gathered) throws IOException {
         Archive.PieceWriter writer = archive.begin(Kind.LOG, logPieceName(gathered.from));
         writer.put(Bytes.wrap(gathered.records.toByteArray()));
         bytes += gathered.records.size();

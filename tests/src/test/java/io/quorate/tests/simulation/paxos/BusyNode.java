@@ -2,8 +2,8 @@ package io.quorate.tests.simulation.paxos;
 
 import io.quorate.paxos.core.AcceptorState;
 import io.quorate.paxos.core.Action;
-import io.quorate.paxos.core.Load;
 import io.quorate.paxos.core.Loads;
+import io.quorate.paxos.core.NodeLoad;
 import io.quorate.paxos.core.PaxosReplica;
 import io.quorate.paxos.core.PaxosSettings;
 import io.quorate.paxos.core.PeerEvent;
@@ -87,7 +87,7 @@ final class BusyNode implements PeerLiveness.Output {
         process.start();
         liveness = new PeerLiveness(
                 simulator.now(), simulator.random().nextLong(), settings.electionTimeoutMillis(), this);
-        liveness.setLoad(new Load(0, processor.slowdown()));
+        liveness.setLoad(new NodeLoad(0, processor.slowdown()));
         ticks = new TickQueue(simulator.now(), settings.tickMillis());
         cluster.stream().filter(other -> other != this).forEach(other -> liveness.watch(other.id));
         process.after(simulator.between(1, (int) settings.tickMillis()), this::tick);
@@ -136,7 +136,7 @@ final class BusyNode implements PeerLiveness.Output {
             }
         }
         runNetwork();
-        liveness.setLoad(new Load(ticks.delayMillis(now), processor.slowdown()));
+        liveness.setLoad(new NodeLoad(ticks.delayMillis(now), processor.slowdown()));
         liveness.tick(now);
         loads = liveness.loads();
         if (ticks.offer(now, processor.slowdown())) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** The entries for one object of an archive. The {@link Archiver}'s thread owns it. */
-final class GatheredEntries {
+final class ArchiveBuffer {
     final Lsn from;
     final ByteArrayOutputStream records = new ByteArrayOutputStream();
     Lsn next;
@@ -30,7 +30,7 @@ final class GatheredEntries {
     private Optional<LogEntry> first = Optional.empty();
     private Optional<LogEntry> last = Optional.empty();
 
-    GatheredEntries(Lsn from) {
+    ArchiveBuffer(Lsn from) {
         this.from = from;
         this.next = from;
     }

@@ -6,7 +6,7 @@ package io.quorate.paxos.core;
  * @param queueMillis how long events have recently waited for the node's event loops
  * @param slowdown the factor by which a shortage of CPU slows the node's threads; 1 with spare CPU
  */
-public record Load(long queueMillis, int slowdown) {
+public record NodeLoad(long queueMillis, int slowdown) {
     /** The longest wait that a node reports. */
     public static final long MAX_QUEUE_MILLIS = 60_000;
 
@@ -14,10 +14,10 @@ public record Load(long queueMillis, int slowdown) {
     public static final int MAX_SLOWDOWN = 30;
 
     /** The load of a node that keeps up, or does not report any. */
-    public static final Load NONE = new Load(0, 1);
+    public static final NodeLoad NONE = new NodeLoad(0, 1);
 
     /** Limits both values, so that no report can suspend a timeout indefinitely. */
-    public Load {
+    public NodeLoad {
         queueMillis = Math.max(0, Math.min(MAX_QUEUE_MILLIS, queueMillis));
         slowdown = Math.max(1, Math.min(MAX_SLOWDOWN, slowdown));
     }
@@ -30,7 +30,7 @@ public record Load(long queueMillis, int slowdown) {
         return Math.min(MAX_SLOWDOWN, slowdown * slowdown);
     }
 
-    Load max(Load other) {
-        return new Load(Math.max(queueMillis, other.queueMillis), Math.max(slowdown, other.slowdown));
+    NodeLoad max(NodeLoad other) {
+        return new NodeLoad(Math.max(queueMillis, other.queueMillis), Math.max(slowdown, other.slowdown));
     }
 }

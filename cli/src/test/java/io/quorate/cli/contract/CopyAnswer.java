@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** How a command with {@code --json} ended. */
-record Answer(CommandRun run) {
-    static Answer of(LocalCluster site, String line) {
-        return new Answer(site.attempt(line + " --json", progress -> {}));
+record CopyAnswer(CommandRun run) {
+    static CopyAnswer of(LocalCluster site, String line) {
+        return new CopyAnswer(site.attempt(line + " --json", progress -> {}));
     }
 
     boolean succeeded() {
@@ -24,7 +24,7 @@ record Answer(CommandRun run) {
     }
 
     /** Returns the answer of a command that must have succeeded. */
-    Answer required() {
+    CopyAnswer required() {
         if (!succeeded()) {
             throw new AssertionError("the command failed: " + run);
         }
