@@ -289,7 +289,8 @@ public final class ClusterCalls implements AutoCloseable {
             return first;
         }
         progress.accept("the nodes answer slowly; asking them again");
-        Duration step = left.compareTo(SLOW_STEP) < 0 ? left : SLOW_STEP;
+        // Without any answer there is nothing to report, so the caller's whole timeout is used.
+        Duration step = left.compareTo(SLOW_STEP) < 0 || first.answers().isEmpty() ? left : SLOW_STEP;
         return census(walk(StatusRequest.ALL, step), step);
     }
 

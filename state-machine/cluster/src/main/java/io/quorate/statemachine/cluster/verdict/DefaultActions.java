@@ -33,7 +33,8 @@ final class DefaultActions {
     static List<NextAction> ofTimeouts() {
         return List.of(
                 WAIT,
-                inspect("Check the addresses and the network, and whether the nodes are paused or short of CPU."));
+                inspect(
+                        "Ask again with a longer --timeout. Check the addresses and the network, and whether the nodes are paused or short of CPU."));
     }
 
     /** Returns the steps for whatever only waits for nodes that are overloaded or starting. */

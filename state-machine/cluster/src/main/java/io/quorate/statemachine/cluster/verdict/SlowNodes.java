@@ -85,7 +85,9 @@ public final class SlowNodes {
 
     /** Returns the finding for a cluster in which no node answers. */
     ClusterFinding totalSilence() {
-        ClusterFinding finding = new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", "no node answers");
+        String message =
+                onlyTimeouts ? "no node answers in time; they may be overloaded, paused or cut off" : "no node answers";
+        ClusterFinding finding = new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", message);
         return onlyTimeouts ? finding.withActions(DefaultActions.ofTimeouts()) : finding;
     }
 
