@@ -20,6 +20,7 @@ import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.health.DiskSpace.Need;
+import io.quorate.topology.ClusterId;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -37,6 +38,8 @@ import java.util.stream.Collectors;
 
 /** Restores a backup. It first checks the cluster and reads the whole backup, and only then changes anything. */
 final class BackupRestore {
+    private static final int ORIGINAL_NODES_ASKED = 3;
+
     private final ClusterAdmin admin;
     private final ClusterCalls calls;
     private final StoredBackup backup;
@@ -111,9 +114,16 @@ final class BackupRestore {
         if (withSettings && marks.keySet().stream().noneMatch(existing::containsKey)) {
             settings.checkRoutes(existing.keySet());
         }
+        boolean replacesOriginal = replacesOriginal(chosen);
         List<RestoredShard> shards = new ArrayList<>();
         for (SavedShard saved : chosen) {
-            RestoredShard shard = new RestoredShard(admin, backup, saved, target, report, scope);
+            RestoredShard shard = new RestoredShard(
+                    admin,
+                    backup,
+                    saved,
+                    target,
+                    report,
+                    new RestoredProtection(admin, saved, report, scope, replacesOriginal));
             if (shard.plan(
                     Optional.ofNullable(existing.get(saved.name())),
                     Optional.ofNullable(marks.get(saved.name())),
@@ -134,7 +144,7 @@ final class BackupRestore {
             steps.add(() -> settings.restoreZones(target.nodes()));
         }
         steps.add(() -> restoreLineage(existing.keySet()));
-        steps.add(() -> settings.noteSchedule(backup.place().toString(), !scope.isCopy()));
+        steps.add(() -> settings.noteSchedule(backup.place().toString(), replacesOriginal));
         steps.addAll(stateSteps(shards));
         if (withSettings) {
             UUID group = existing.get(ShardId.METADATA).descriptor().chunkGroupId();
@@ -188,6 +198,30 @@ final class BackupRestore {
                                 + backup.number()
                                 + " is unfinished; 'quorate status' shows how to finish or abort that");
             }
+        }
+    }
+
+    /** Some shards of another cluster that still answers are taken for a test, which needs no protection. */
+    private boolean replacesOriginal(List<SavedShard> chosen) {
+        ClusterId origin = backup.manifest().cluster();
+        return !scope.isCopy()
+                && (chosen.size() == backup.manifest().shards().size()
+                        || origin.equals(admin.cluster().orElseThrow())
+                        || chosen.stream()
+                                .flatMap(saved -> saved.descriptor().peers().stream())
+                                .map(Peer::address)
+                                .distinct()
+                                .limit(ORIGINAL_NODES_ASKED)
+                                .noneMatch(address -> clusterAt(address).equals(Optional.of(origin))));
+    }
+
+    /** Returns the cluster of the node at an address, if it answers and is not of this cluster. */
+    private Optional<ClusterId> clusterAt(String address) {
+        try {
+            calls.call(address, NodeOps.HELLO, AdminOperation.EMPTY);
+            return Optional.empty();
+        } catch (AdminException e) {
+            return calls.binding().foreignAt(address).filter(any -> e.kind() == AdminError.WRONG_CLUSTER);
         }
     }
 

@@ -19,9 +19,10 @@ import java.util.Optional;
 /**
  * Makes the status report what a restored shard lacks of its original. The lineage does that for standbys. Each step may be repeated.
  *
- * <p>Of what a {@linkplain RestoreScope#isCopy copy} lacks, only the restore's warnings tell.
+ * @param replacesOriginal false for a copy, of which only the restore's warnings tell what it lacks
  */
-record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport report, RestoreScope scope) {
+record RestoredProtection(
+        ClusterAdmin admin, SavedShard saved, BackupReport report, RestoreScope scope, boolean replacesOriginal) {
     private Protection original() {
         return saved.protection().orElse(Protection.NONE);
     }
@@ -30,7 +31,7 @@ record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport rep
     void carryLosses(ClusterId origin) {
         for (PossibleLoss loss : original().losses()) {
             report.warn("shard " + saved.name() + " may have lost data before the backup: " + loss.message());
-            if (!scope.isCopy() && !admin.cluster().equals(Optional.of(origin))) {
+            if (replacesOriginal && !admin.cluster().equals(Optional.of(origin))) {
                 tellLosses(
                         NodeModules.calls(admin),
                         LossOps.RECORD,
@@ -74,7 +75,7 @@ record RestoredProtection(ClusterAdmin admin, SavedShard saved, BackupReport rep
     }
 
     void reportArchives() {
-        if (!scope.isCopy() && !saved.standby() && !original().archives().isEmpty()) {
+        if (replacesOriginal && !saved.standby() && !original().archives().isEmpty()) {
             String places = String.join(", ", original().archives());
             new ProtectionLapses.EndedArchive(saved.name().value(), places, true).send(NodeModules.calls(admin));
         }

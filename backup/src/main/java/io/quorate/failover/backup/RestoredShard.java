@@ -66,9 +66,9 @@ final class RestoredShard {
             SavedShard saved,
             RestoreTarget target,
             BackupReport report,
-            RestoreScope scope) {
-        this.scope = scope;
-        this.protection = new RestoredProtection(admin, saved, report, scope);
+            RestoredProtection protection) {
+        this.scope = protection.scope();
+        this.protection = protection;
         this.admin = admin;
         this.calls = NodeModules.calls(admin);
         this.backup = backup;

@@ -132,6 +132,7 @@ class LateChangesTest {
                 new ShardRestore(admin, archive, place.toString(), new Until(only, Long.MAX_VALUE), (lsn, bytes) -> {});
         restore.load(restore.reserve(shard, List.of(), 1, Consensus.RAFT));
         await().atMost(TIMEOUT).ignoreExceptions().until(() -> admin.typed().promoteStandby(shard) != null);
+        nodes.run("restore " + shard + " --abort");
     }
 
     private static void killBeforeDemotion(Consumer<Consumer<String>> command) {

@@ -134,7 +134,7 @@ public final class AdminBinding {
     }
 
     /** The cluster of the foreign node that was last found at an address. */
-    Optional<ClusterId> foreignAt(String address) {
+    public Optional<ClusterId> foreignAt(String address) {
         return Optional.ofNullable(foreign.get(address));
     }
 }
