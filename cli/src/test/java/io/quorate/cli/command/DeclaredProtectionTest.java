@@ -152,7 +152,7 @@ class DeclaredProtectionTest {
                 },
                 remote,
                 output + remote.run("raid get s f --save " + copy) + Files.readString(copy));
-        Matcher advice = Pattern.compile("'quorate (standby detach s --name \\S+|archive stop s)'")
+        Matcher advice = Pattern.compile("quorate (standby detach s --name \\S+|archive stop s) --server")
                 .matcher(awaitStatus(remote, "standby_stopped"));
         advice.results().map(step -> step.group(1)).distinct().forEach(step -> remote.run(step + " --yes"));
         acknowledgeLosses(remote);

@@ -42,6 +42,10 @@ abstract class HandOverCommand extends OnOneShard implements Runnable {
         return maxPause.toMillis();
     }
 
+    final boolean aborts() {
+        return abort;
+    }
+
     /** Asks, unless the command only aborts. */
     void confirm(String consequence) {
         if (!abort) {

@@ -81,9 +81,13 @@ final class StandbySwitchoverCommand extends HandOverCommand {
     }
 
     /** The nodes are not asked to do in the standby's cluster what this caller may not do there. */
-    private static Optional<AdminException> obstacleIn(ClusterAdmin there) {
+    private Optional<AdminException> obstacleIn(ClusterAdmin there) {
         try {
-            SwitchoverKind.checkOperator(there);
+            if (aborts()) { // An abort must not wait for a standby's site that is cut off.
+                SwitchoverKind.checkOperator(there);
+            } else {
+                SwitchoverKind.checkOperatorOfSlowNodes(there);
+            }
             return Optional.empty();
         } catch (AdminException e) {
             return Optional.of(e);

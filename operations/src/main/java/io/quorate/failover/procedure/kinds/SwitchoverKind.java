@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.Credential;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminError;
@@ -47,6 +48,23 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
     public static void checkOperator(ClusterAdmin cluster) {
         ClusterCalls calls = NodeModules.calls(cluster);
         calls.call(calls.locateLeader(ShardId.METADATA, List.of()).address(), BackupOps.MARKS, AdminOperation.EMPTY);
+    }
+
+    /** As {@link #checkOperator}, but waits for nodes that are only slow. Their delay says nothing about the caller's role. */
+    public static void checkOperatorOfSlowNodes(ClusterAdmin cluster) {
+        try {
+            checkOperator(cluster);
+        } catch (AdminException e) {
+            ClusterCalls calls = NodeModules.calls(cluster);
+            if (e.kind() == AdminError.PERMISSION_DENIED || !mayAnswer(calls.everybody())) {
+                throw e;
+            }
+            calls.onMetadata(BackupOps.MARKS, AdminOperation.EMPTY);
+        }
+    }
+
+    private static boolean mayAnswer(Census census) {
+        return !census.answers().isEmpty() || census.silent().stream().anyMatch(Census.Silent::timedOut);
     }
 
     @Override
