@@ -116,9 +116,13 @@ class ArchivePlacesTest {
     @Test
     void aRunningArchiveThatIsNoLongerAllowedShowsInTheStatusAndContinuesOnceItIs() throws IOException {
         nodes.run("archive start s " + allowed + " --flush 1s");
-        Lsn end = writeAndAwaitArchived("first", allowed).manifest().end();
+        writeAndAwaitArchived("first", allowed);
 
-        restartAllowing(other);
+        restartAllowing(other); // The orderly stop completes the archive while its place is still allowed.
+        Lsn end = Archive.find(new DirectoryArchiveStore(allowed))
+                .orElseThrow()
+                .manifest()
+                .end();
         nodes.run("kv put s second archived");
         awaitRefusalInStatus(allowed);
         assertThat(Archive.find(new DirectoryArchiveStore(allowed))

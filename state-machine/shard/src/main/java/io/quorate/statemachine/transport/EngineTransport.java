@@ -218,9 +218,7 @@ public final class EngineTransport implements AutoCloseable {
         private void broken(String address, Status status) {
             if (failures.put(address, status.getCode()) != status.getCode()) {
                 // A node that is starting does not run its engines yet.
-                if (status.isOk()
-                        || status.getCode() == Status.Code.NOT_FOUND
-                        || PeerEvents.isConnectionLoss(status.getCode())) {
+                if (status.isOk() || status.getCode() == Status.Code.NOT_FOUND || PeerEvents.isConnectionLoss(status)) {
                     log.debug("the {} stream to {} ended: {}", name, address, status);
                 } else {
                     log.info(

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.transport;
 
+import java.nio.channels.ClosedChannelException;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
@@ -11,10 +12,13 @@ public final class PeerEvents {
 
     private PeerEvents() {}
 
-    /** Returns whether a call ends with this code when its peer stops, dies or is cut off. */
-    public static boolean isConnectionLoss(Status.Code code) {
+    /** Returns whether a call ends with this status when its peer stops, dies or is cut off. */
+    public static boolean isConnectionLoss(Status status) {
+        Status.Code code = status.getCode();
         return code == Status.Code.UNAVAILABLE
                 || code == Status.Code.CANCELLED
-                || code == Status.Code.DEADLINE_EXCEEDED;
+                || code == Status.Code.DEADLINE_EXCEEDED
+                // gRPC reports a write to a connection that has just closed in this way.
+                || code == Status.Code.UNKNOWN && status.getCause() instanceof ClosedChannelException;
     }
 }

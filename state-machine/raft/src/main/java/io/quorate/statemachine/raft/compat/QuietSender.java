@@ -265,7 +265,7 @@ public final class QuietSender {
                     if (!sender.isRunning()) {
                         return;
                     }
-                    if (PeerEvents.isConnectionLoss(status.getCode())) {
+                    if (PeerEvents.isConnectionLoss(status)) {
                         lost(status, channel);
                     } else {
                         super.onClose(status, trailers);

@@ -128,7 +128,7 @@ final class CheckpointTransfers {
         try {
             return Optional.of(reply.join());
         } catch (CompletionException e) {
-            if (PeerEvents.isConnectionLoss(Status.fromThrowable(e).getCode())) {
+            if (PeerEvents.isConnectionLoss(Status.fromThrowable(e))) {
                 failed("the peer cannot be reached: " + e.getCause().getMessage());
             } else {
                 mustPush = true;

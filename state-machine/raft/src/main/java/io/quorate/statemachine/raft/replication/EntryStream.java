@@ -354,7 +354,7 @@ final class EntryStream {
             metrics.onRequestRetry();
             follower.getErrorState().updateErrorCount(true);
             IOException cause = GrpcUtil.unwrapIOException(status.asRuntimeException(trailers));
-            if (PeerEvents.isConnectionLoss(status.getCode())
+            if (PeerEvents.isConnectionLoss(status)
                     || cause instanceof ServerNotReadyException
                     || cause instanceof GroupMismatchException) {
                 log.debug("{}: the stream of entries ended: {}", follower.getName(), status);
