@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * JVM has Turkish case rules, Arabic digits, the Buddhist calendar, the charset ASCII and a time zone of +12:45. The nodes' segments get
  * Arabic names first, which the JVM's charset for file names cannot represent. The test ends with a backup and a restart.
  */
-@Tag("integration")
+@Tag("release")
 class ForeignLocaleTest {
     private static final String SERVERS = " --server 127.0.0.1:7431,127.0.0.1:7432,127.0.0.1:7433";
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs nodes that support one feature level more than this build, in a cluster that has not been raised to it. */
-@Tag("integration")
+@Tag("release")
 class NextLevelTest {
     private static final int PRESENT = VersionSupport.FEATURE_LEVELS.newest();
     private static final int NEXT = PRESENT + 1;
