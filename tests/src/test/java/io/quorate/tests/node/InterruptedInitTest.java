@@ -75,7 +75,7 @@ class InterruptedInitTest {
         for (JsonNode finding : LocalCluster.ONE_OBJECT.readTree(status.out()).path("findings")) {
             if (finding.path("code").asText().equals("init_unfinished")) {
                 finding.at("/actions/1/command").forEach(word -> advice.add(word.asText()));
-                assertThat(finding.path("message").asText()).contains(String.join(" ", advice));
+                assertThat(finding.at("/steps/1/commandLine").asText()).contains(String.join(" ", advice));
             }
         }
         assertThat(advice).as("%s", status).startsWith("init", "--voters", String.valueOf(voters), "--server");

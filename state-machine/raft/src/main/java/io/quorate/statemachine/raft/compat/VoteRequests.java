@@ -4,6 +4,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.CallOptions;
@@ -11,12 +12,15 @@ import org.apache.ratis.thirdparty.io.grpc.Channel;
 import org.apache.ratis.thirdparty.io.grpc.ClientCall;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import org.apache.ratis.thirdparty.io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.MethodDescriptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 
 /**
  * Keeps a candidate from asking for votes in vain. Its requests get longer deadlines while the node is short of CPU. A replica that would
- * have to decline its election sends none, because each decline costs a term and a reopening of the group.
+ * have to decline its election cannot win one, because each decline costs a term and a reopening of the group. It still sends pre-votes,
+ * and ignores the grants: only the reply to a pre-vote tells a replica that it was removed while it was down.
  *
  * @param stretch returns the time that a request may take, given the configured one
  * @param mayLead whether the sender of a request could accept its election
@@ -31,9 +35,24 @@ public record VoteRequests(LongUnaryOperator stretch, Predicate<RaftRpcRequestPr
         long nanos = stretch.applyAsLong(options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS));
         ClientCall<Q, A> call = next.newCall(method, options.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS));
         return new SimpleForwardingClientCall<>(call) {
+            private volatile boolean declines;
+
+            @Override
+            public void start(Listener<A> ratis, Metadata headers) {
+                Listener<A> replies = new SimpleForwardingClientCallListener<>(ratis) {
+                    @Override
+                    public void onMessage(A reply) {
+                        super.onMessage(declines ? refusal(reply) : reply);
+                    }
+                };
+                super.start(replies, headers);
+            }
+
             @Override
             public void sendMessage(Q request) {
-                if (!mayLead.test(((RequestVoteRequestProto) request).getServerRequest())) {
+                RequestVoteRequestProto vote = (RequestVoteRequestProto) request;
+                declines = !mayLead.test(vote.getServerRequest());
+                if (declines && !vote.getPreVote()) {
                     throw Status.UNAVAILABLE
                             .withDescription("this replica must not lead, so it asks for no votes")
                             .asRuntimeException();
@@ -41,5 +60,13 @@ public record VoteRequests(LongUnaryOperator stretch, Predicate<RaftRpcRequestPr
                 super.sendMessage(request);
             }
         };
+    }
+
+    @SuppressWarnings("unchecked") // The method's replies have this type.
+    private static <A> A refusal(A reply) {
+        RequestVoteReplyProto vote = (RequestVoteReplyProto) reply;
+        return (A) vote.toBuilder()
+                .setServerReply(vote.getServerReply().toBuilder().setSuccess(false))
+                .build();
     }
 }
