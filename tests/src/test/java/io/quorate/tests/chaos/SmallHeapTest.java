@@ -60,6 +60,7 @@ class SmallHeapTest {
 
             nodes.kill(1);
             nodes.restart(1);
+            nodes.awaitListening(1);
 
             for (ShardId shard : SHARDS) {
                 KvClient keys = KvClient.of(client.shard(shard));
