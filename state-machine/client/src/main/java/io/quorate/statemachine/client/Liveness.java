@@ -105,7 +105,9 @@ final class Liveness {
             return Verdict.WAIT;
         }
         silenceNanos += elapsed;
-        if (!hostAccepts && silenceNanos > shortestNanos || silenceNanos > Math.max(GIVE_UP_NANOS, allowedNanos)) {
+        // Unlike a ping, the greeting is not repeated, so only a new connection helps if a proxy has swallowed it.
+        long limitNanos = up ? Math.max(GIVE_UP_NANOS, allowedNanos) : longestNanos;
+        if (!hostAccepts && silenceNanos > shortestNanos || silenceNanos > limitNanos) {
             return Verdict.DEAD;
         }
         if (silenceNanos <= (overdue ? reportAfterNanos : allowedNanos)) {

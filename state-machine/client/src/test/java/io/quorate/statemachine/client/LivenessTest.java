@@ -44,11 +44,11 @@ class LivenessTest {
     }
 
     @Test
-    void aSlowHandshakeIsReportedButKeptForAMinute() {
+    void aSlowHandshakeIsReportedButKeptForTheLongestSilence() {
         liveness.hostAccepts(true);
 
         assertThat(silence(3_200)).containsExactly(Verdict.OVERDUE);
-        assertThat(silence(56_800)).containsOnly(Verdict.OVERDUE).hasSize(17);
+        assertThat(silence(20_800)).containsOnly(Verdict.OVERDUE).hasSize(6);
         assertThat(silence(200)).containsExactly(Verdict.DEAD);
     }
 

@@ -49,7 +49,7 @@ class PlantedPlannerBugsTest {
         LEADER_MOVES_ONLY_WHEN_LOST(
                 "aHungDiskLosesItsLeadersWithoutWaitingForTheReplacement",
                 "LeaderRules",
-                "health.state() == Health.DEGRADED || health.state() == Health.FAILED",
+                "health.state() == Health.DEGRADED && !round.isOnlySlow(led.leader) || health.state() == Health.FAILED",
                 "round.isLost(led.peer(), health)"),
         QUORUM_IS_NOT_CHECKED(
                 "aVoterThatTheQuorumStillNeedsIsNotReplaced", "MemberRules", "return working >= needed &&", "return "),
