@@ -126,6 +126,11 @@ final class InFlight {
         return locating.contains(shard);
     }
 
+    /** Lets all shards ask again. A question that is still open after a pong may have lost its answer. */
+    void allowQuestions() {
+        locating.clear();
+    }
+
     private long add(Group group) {
         groups.put(group.firstId, group);
         nextId += group.left;

@@ -307,6 +307,7 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
             loop.seedAnswered(address, greeting.cluster(), location.peers());
         } else if (response instanceof ServerResponse.Pong pong) {
             inFlight.answer(pong.id(), 1, (answered, at) -> {});
+            inFlight.allowQuestions();
             liveness.pong(loop.now());
             loop.measured();
         } else {
