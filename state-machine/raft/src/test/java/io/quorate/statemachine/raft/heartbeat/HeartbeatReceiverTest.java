@@ -7,11 +7,13 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.node.RaftNode;
 import io.quorate.topology.ClusterId;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftPeer;
 import org.awaitility.Awaitility;
@@ -118,10 +120,17 @@ class HeartbeatReceiverTest {
         RaftNode leader = awaitLeader();
         UUID id = group.getGroupId().getUuid();
         long term = leader.division().getInfo().getCurrentTerm();
-        leader.close();
         nodes.remove(leader);
-        long end = System.nanoTime() + 3 * ELECTION_MILLIS * 1_000_000;
-        while (System.nanoTime() < end) {
+        // Closing can outlast an election timeout, so the followers get their heartbeats meanwhile.
+        CompletableFuture<Long> closedAt = CompletableFuture.supplyAsync(() -> {
+            try {
+                leader.close();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return System.nanoTime();
+        });
+        while (!closedAt.isDone() || System.nanoTime() - closedAt.join() < 3 * ELECTION_MILLIS * 1_000_000) {
             for (RaftNode follower : nodes) {
                 assertThat(takes(follower, CLUSTER, id, term)).isTrue();
             }
