@@ -18,6 +18,7 @@ import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
 import com.tngtech.archunit.lang.ArchRule;
+import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.QueryResult;
@@ -60,6 +61,7 @@ class ArchitectureTest {
         "io.quorate.failover.plan..",
         "io.quorate.statemachine.app..",
         "io.quorate.statemachine.authority..",
+        "io.quorate.statemachine.lineage.core..",
         "io.quorate.statemachine.replica..",
         "io.quorate.statemachine.wire..",
         "io.quorate.statemachine.client.core.."
@@ -199,7 +201,8 @@ class ArchitectureTest {
             .dependOnClassesThat(resideInAPackage("io.quorate..")
                     .and(not(resideInAnyPackage(PURE)))
                     .and(not(resideInAPackage("io.quorate.statemachine.store")))
-                    .and(not(belongToAnyOf(EntryFrames.class, QueryResult.class, LeaderChoice.class))));
+                    .and(not(belongToAnyOf(
+                            EntryFrames.class, QueryResult.class, LeaderChoice.class, AdminJson.IfSet.class))));
 
     @ArchTest
     static final ArchRule boundsOfWriterSessionsAreThoseOfTheFeatureLevelAndNoSetting = noClasses()

@@ -1,7 +1,9 @@
 package io.quorate.failover.backup;
 
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
-import io.quorate.statemachine.lineage.FamilySchedules.Schedule;
+import io.quorate.statemachine.lineage.FamilySchedules;
+import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.lineage.core.ScheduleInheritance.Schedule;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import java.util.UUID;
 
@@ -15,15 +17,26 @@ final class InheritedSchedules {
         this.node = node;
     }
 
+    /** Declares the schedule that a command has just set or removed, and tells the other sides. */
+    void announce(MetadataShard metadata) {
+        synchronized (this) {
+            declare(ScheduleDocuments.read(metadata));
+        }
+        node.lineage().map(LineageKeeper::schedules).ifPresent(FamilySchedules::announce);
+    }
+
+    /** The caller has read the state while it held this object's lock, so no earlier state is declared after a later one. */
     void declare(ScheduleState state) {
-        node.familySchedules()
+        node.lineage()
+                .map(LineageKeeper::schedules)
                 .ifPresent(families -> families.declare(state.expected()
                         .map(wanted -> new Schedule(wanted.marker().place(), wanted.everyMillis(), wanted.keep()))));
     }
 
     /** Records the schedules that promotions have left behind. A place belongs to its cluster, so none of them can continue here. */
     synchronized void takeOver(MetadataShard metadata) {
-        node.familySchedules()
+        node.lineage()
+                .map(LineageKeeper::schedules)
                 .ifPresent(families -> families.handOver(left -> ScheduleDocuments.change(
                         metadata, state -> state.inherit(wantedOf(left), System.currentTimeMillis()))));
     }

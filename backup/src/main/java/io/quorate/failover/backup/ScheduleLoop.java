@@ -115,8 +115,10 @@ final class ScheduleLoop {
         try {
             Optional<MetadataShard> led = node.ledMetadata();
             led.ifPresent(inherited::takeOver);
-            refresh(led);
-            led.ifPresent(metadata -> inherited.declare(known));
+            synchronized (inherited) { // A command must not declare a newer schedule in between.
+                refresh(led);
+                led.ifPresent(metadata -> inherited.declare(known));
+            }
             running.ifPresent(job -> follow(job, led));
             cancelled.values().removeIf(job -> !job.thread().isAlive());
             copies.spread(led, known);

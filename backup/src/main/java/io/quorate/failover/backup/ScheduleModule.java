@@ -63,12 +63,18 @@ final class ScheduleModule implements NodeModule {
             places.open(marker, new BackupReport(BackupListener.NONE));
             return EMPTY;
         });
-        node.serve(ScheduleOps.SET, wanted -> set(node.requireLedMetadata(), places, wanted));
         InheritedSchedules inherited = new InheritedSchedules(node);
+        node.serve(ScheduleOps.SET, wanted -> {
+            MetadataShard metadata = node.requireLedMetadata();
+            Current current = set(metadata, places, wanted);
+            inherited.announce(metadata);
+            return current;
+        });
         node.serve(ScheduleOps.REMOVE, request -> {
             inherited.takeOver(node.requireLedMetadata()); // The removal also settles a promotion of a moment ago.
             ScheduleDocuments.change(
                     node.requireLedMetadata(), state -> state.declare(Optional.empty(), System.currentTimeMillis()));
+            node.ledMetadata().ifPresent(inherited::announce);
             return EMPTY;
         });
         node.serve(ScheduleOps.GET, request -> current(ScheduleDocuments.read(node.requireLedMetadata())));

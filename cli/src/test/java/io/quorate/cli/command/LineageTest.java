@@ -204,7 +204,11 @@ class LineageTest {
 
     /** A restored shard has no slot, and says that its original had a standby. */
     private void giveUpTheStandby(String at) {
-        awaitFinding("was a standby of this log", "standby detach s", at);
+        giveUp("was a standby of this log", at);
+    }
+
+    private void giveUp(String finding, String at) {
+        awaitFinding(finding, "standby detach s", at);
         Matcher name = Pattern.compile("former-[0-9a-f]{8}")
                 .matcher(nodes.attempt("status" + at).out());
         assertThat(name.find()).isTrue();
@@ -267,7 +271,16 @@ class LineageTest {
                     .untilAsserted(() ->
                             assertThat(nodes.attempt("status" + at).out()).contains("two_sides", "also takes writes"));
         }
-        nodes.run("standby demote s --yes" + atA);
+        // The outdated original is split, which must not stop the restored shard.
+        nodes.run("standby detach s --yes" + atA);
+        nodes.run("topology apply " + Files.writeString(directory.resolve("route.yaml"), "routes: {r: {hash: [s]}}")
+                + " --yes" + atA);
+        nodes.run("shards split s --yes" + atA);
+        awaitFinding("one of the two was split", "standby demote", atC);
+        nodes.run("kv put s second restored" + atC);
+
+        nodes.run("standby demote s-a --yes" + atA);
+        nodes.run("standby demote s-b --yes" + atA);
         nodes.eventually("status" + atC);
     }
 
@@ -304,10 +317,17 @@ class LineageTest {
         nodes.run("standby create s --replicas 1" + atB);
         nodes.eventually("kv get s first --consistency eventual" + atB);
         nodes.stop("a");
-
         nodes.run("standby promote s --yes" + atB);
 
         nodes.eventually("status" + atB);
+
+        // The primary's site comes back empty, too.
+        Files.move(directory.resolve("a"), directory.resolve("emptied"));
+        start("a");
+        nodes.run("init --voters 1" + atA);
+        nodes.run("shards create s --replicas 1" + atA);
+        giveUp("but without its data", atB);
+        nodes.run("kv put s foreign written" + atA);
     }
 
     @Test

@@ -40,7 +40,7 @@ class SuccessionWithinClusterTest {
     }
 
     @Test
-    void aSuccessorInThePrimarysClusterReportsTheRemoteStandbyAndItsPromotion() throws IOException {
+    void aSuccessorInThePrimarysClusterReportsTheRemoteStandbyAndYieldsToItsPromotion() throws IOException {
         try (LocalCluster home = cluster("home", "");
                 LocalCluster remote = cluster("remote", "")) {
             createPrimary(home);
@@ -53,8 +53,11 @@ class SuccessionWithinClusterTest {
             assertThat(awaitStatus(home, "standby detach t --name former-")).contains(remote.servers());
 
             remote.run("standby promote s --yes");
-            awaitStatus(home, "two_sides");
-            awaitStatus(remote, "two_sides");
+            awaitStatus(home, "standby rejoin t");
+            assertThat(home.attempt("kv put t key other").err()).contains("is a standby");
+
+            home.run("standby promote t --yes");
+            awaitStatus(remote, "standby rejoin s");
             remote.run("shards remove s --yes");
             home.awaitHealthy();
         }

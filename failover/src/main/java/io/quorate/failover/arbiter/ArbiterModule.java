@@ -12,6 +12,7 @@ import io.quorate.failover.arbiter.core.Vote;
 import io.quorate.failover.calls.ArbiterCalls;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.service.AdminError;
@@ -76,6 +77,13 @@ public final class ArbiterModule implements NodeModule {
         if (request.untilTimeline() > 0 && shard.standing().history().life() > request.untilTimeline()) {
             return EMPTY;
         }
+        node.lineage()
+                .flatMap(lineage -> lineage.removeLostArbiter(new HostedView(shard.replica()), request.force()))
+                .ifPresent(other -> {
+                    throw ArbiterProtocol.refused(
+                            "shard " + shard.name() + " has lost its arbiter in a recovery, and " + other
+                                    + " may have been promoted. If it certainly takes no writes and never will, run 'quorate standby arbiter remove --force'");
+                });
         present.ifPresent(terms -> {
             if (terms.stage() == GuardStage.PRIMARY) {
                 setup.remove(shard, terms, request.force());

@@ -48,7 +48,12 @@ final class ModelCluster {
     final ClusterId id;
 
     ModelCluster(int number) {
-        this.id = new ClusterId(new UUID(1, number));
+        this(number, 1);
+    }
+
+    /** @param incarnation tells apart the clusters that have had this address */
+    ModelCluster(int number, int incarnation) {
+        this.id = new ClusterId(new UUID(incarnation, number));
         this.address = "site" + number + ":7000";
     }
 

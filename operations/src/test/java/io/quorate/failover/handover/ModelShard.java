@@ -65,6 +65,9 @@ final class ModelShard {
 
         int introducedInTimeline;
 
+        /** The last entry of its shard when it was created. */
+        long createdAt;
+
         Slot(SlotCommand command) {
             this.command = command;
             this.target = command.target().isEmpty() || isArchive()

@@ -1,159 +1,173 @@
 package io.quorate.failover.handover;
 
-import static io.quorate.failover.handover.ModelSite.SHARD;
-
 import io.quorate.failover.handover.ModelShard.Slot;
 import io.quorate.failover.handover.ModelSite.Finding;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.Procedure;
+import io.quorate.statemachine.lineage.LineagePort;
+import io.quorate.statemachine.lineage.core.Moment;
+import io.quorate.statemachine.lineage.core.Receiver;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.LogHistory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
-/** Three model sites in virtual time, with what happens between them without an operator: shipping, and the calls of the lineage. */
+/** Three model sites and an arbiter in virtual time, with what happens between them without an operator. */
 final class ModelSites {
+    /** After this time, every periodic call is due again. */
+    private static final long ROUND_NANOS = Duration.ofSeconds(30).toNanos();
+
     final ModelWorld world;
-    final List<ModelSite> all;
+    final List<ModelSite> all = new ArrayList<>();
+    final ModelArbiter arbiter = new ModelArbiter();
     final List<String> trace = new ArrayList<>();
     final SiteRules rules;
+
     private long nowMillis = 1_000_000;
+    private long nowNanos;
 
     ModelSites(long seed) {
         this.world = new ModelWorld(seed);
-        // No two events have the same time, because the clock orders promotions that do not know of each other.
-        LongSupplier clock = () -> nowMillis += 100;
-        this.all = List.of(new ModelSite(1, clock), new ModelSite(2, clock), new ModelSite(3, clock));
         this.rules = new SiteRules(this);
+        IntStream.rangeClosed(1, 3).forEach(number -> all.add(new ModelSite(this, new ModelCluster(number))));
+    }
+
+    /** No two steps have the same time, because the clock orders promotions that do not know of each other. */
+    Moment now() {
+        nowMillis += 100;
+        return new Moment(nowMillis, nowNanos);
     }
 
     List<ModelSite> running() {
         return all.stream().filter(site -> site.up).toList();
     }
 
-    ModelSite at(ShipTarget target) {
+    /** Returns the shards of the sites that run. */
+    List<ModelReplica> replicas() {
+        return running().stream().flatMap(site -> site.all().stream()).toList();
+    }
+
+    ModelSite at(String address) {
         return all.stream()
-                .filter(site -> target.addresses().contains(site.cluster.address))
+                .filter(site -> site.cluster.address.equals(address))
                 .findAny()
                 .orElseThrow();
+    }
+
+    Optional<ModelReplica> find(List<String> addresses, ShardId shard) {
+        return at(addresses.get(0)).find(shard);
+    }
+
+    Optional<ModelReplica> receiverOf(ModelReplica sender, Slot slot) {
+        Receiver receiver = sender.receiverOf(slot);
+        return find(receiver.addresses(), receiver.shard());
     }
 
     /** Lets everything arrive that can. */
     void settle() {
         for (int round = 0; round < 3; round++) {
-            running().forEach(this::callPartners);
+            nowNanos += ROUND_NANOS;
             running().forEach(site -> ship(site, Integer.MAX_VALUE / 2));
+            running().forEach(site -> site.tick(true));
         }
     }
 
     /** Lets some messages arrive. */
     void drift() {
+        nowNanos += ROUND_NANOS;
         for (ModelSite site : running()) {
-            site.tick();
-            if (world.oneIn(2)) {
-                callPartners(site);
-            }
+            site.tick(world.oneIn(2));
             if (world.oneIn(2)) {
                 ship(site, 1 + world.random.nextInt(6));
             }
         }
     }
 
-    void callPartners(ModelSite site) {
-        site.tick();
-        for (ModelSite other : all) {
-            if (site.reaches(other) && site.lineage.calls(other.lineage)) {
-                other.lineage.learn(site.lineage.family());
-                other.tick();
-                site.lineage.learn(other.lineage.family());
-                site.tick();
-                rules.checkAfterContact(site, other);
-            }
-        }
-    }
-
     void ship(ModelSite site, int most) {
-        for (ModelShard shard : site.shards()) {
-            for (Slot slot : List.copyOf(shard.slots.values())) {
-                slot.problem = ship(site, shard, slot, most);
+        for (ModelReplica sender : site.all()) {
+            for (Slot slot : List.copyOf(sender.shard().slots.values())) {
+                slot.problem = receiverOf(sender, slot)
+                        .filter(receiver -> site.reaches(receiver.site))
+                        .map(receiver -> ship(sender, slot, receiver, most))
+                        .orElse(Optional.of("the standby does not answer"));
                 slot.introduced &= slot.problem.isEmpty();
             }
         }
     }
 
-    private Optional<String> ship(ModelSite site, ModelShard sender, Slot slot, int most) {
-        ShipTarget target = slot.target.orElseThrow();
-        ModelSite other = at(target);
-        Optional<ModelShard> found =
-                other.cluster.find(target.shard().orElse(sender.id)).filter(any -> site.reaches(other));
-        if (found.isEmpty()) {
-            return Optional.of("the standby does not answer");
+    private Optional<String> ship(ModelReplica sender, Slot slot, ModelReplica receiver, int most) {
+        Optional<String> objection = receiver.shard().follow(sender.shard(), 0);
+        LineagePort.Connection link = sender.site.connectionTo(receiver.site.cluster.address);
+        if (objection.isPresent()) {
+            fenceIfPromoted(sender, slot, receiver, link);
         }
-        ModelShard receiver = found.get();
-        Optional<String> objection = receiver.follow(sender, 0);
-        if (other != site && objection.isPresent()) {
-            fenceIfPromoted(site, sender, other, receiver);
-        }
-        if (objection.isPresent() || slot.invalidated || other != site && !other.files.isEmpty()) {
+        if (objection.isPresent() || slot.invalidated || receiver.hasFiles()) {
             return objection.or(() -> Optional.of("nothing is sent"));
         }
-        if (receiver.entries.size() > sender.entries.size()) {
+        if (receiver.shard().entries.size() > sender.shard().entries.size()) {
             return Optional.of("the standby has more entries");
         }
-        if (other != site
-                && (!slot.introduced
-                        || slot.introducedInTimeline != sender.history().life())) {
-            slot.introducedInTimeline = sender.history().life();
-            site.lineage.introduce(site.replica(), slot.command.slot(), other.lineage, other.replica());
+        if (!slot.introduced
+                || slot.introducedInTimeline != sender.shard().history().life()) {
+            slot.introducedInTimeline = sender.shard().history().life();
+            sender.site.lineage.notes().introduce(sender, slot.command.slot(), receiver.asReceiver(), false, link);
             slot.introduced = true;
-            other.isCopy = site.isCopy;
+            receiver.attachedAfter = rules.promotionCount();
+            receiver.isCopy = sender.isCopy;
+            if (receiver.range != sender.range && !ShipTarget.SPLIT_SLOTS.contains(slot.command.slot())) {
+                receiver.range = sender.range;
+                rules.acceptDestruction(); // The standby of a half deletes the other half's keys.
+            }
         }
-        receiver.follow(sender, most);
-
-        slot.applied = receiver.entries.size();
+        receiver.shard().follow(sender.shard(), most);
+        receiver.waits = true;
+        slot.applied = receiver.shard().entries.size();
         return Optional.empty();
     }
 
     /** Follows {@code PromotionWatch}. */
-    private static void fenceIfPromoted(ModelSite site, ModelShard sender, ModelSite other, ModelShard receiver) {
-        if (sender.history().isContinuedBy(receiver.history())
-                && (sender.isWritable() || sender.standing().fork().isEmpty())
-                && !site.lineage.mayBeCopy(site.replica(), other.lineage, receiver.history())) {
-            site.demote(receiver.history());
+    private void fenceIfPromoted(ModelReplica sender, Slot slot, ModelReplica receiver, LineagePort.Connection link) {
+        LogHistory history = receiver.shard().history();
+        if (sender.shard().history().isContinuedBy(history)
+                && (sender.shard().isWritable()
+                        || sender.shard().standing().fork().isEmpty())
+                && !sender.site
+                        .lineage
+                        .notes()
+                        .mayBeCopy(
+                                sender,
+                                history,
+                                new Lsn(slot.applied > 0 ? slot.applied : slot.createdAt),
+                                note -> link.ask(receiver.id, note))) {
+            trace.add("  " + sender + " meets its successor");
+            sender.demote(history);
         }
     }
 
-    boolean shipsTo(ModelSite primary, ModelSite standby) {
-        return primary.replica().slots().values().stream().anyMatch(target -> at(target) == standby);
-    }
-
-    boolean isFed(ModelSite standby) {
-        return running().stream()
-                .filter(site -> site != standby)
-                .flatMap(site -> site.shard().stream())
-                .flatMap(shard -> shard.slots.values().stream())
-                .anyMatch(slot -> slot.introduced && at(slot.target.orElseThrow()) == standby);
-    }
-
-    List<ModelSite> rivalsOf(ModelSite site) {
-        return all.stream()
-                .filter(other -> site.reaches(other)
-                        && site.lineage.watches(other.lineage)
-                        && (other.isPrimary() || other.servesHalves()))
-                .toList();
+    boolean isFed(ModelReplica standby) {
+        return replicas().stream()
+                .filter(sender -> sender.site.reaches(standby.site))
+                .anyMatch(sender ->
+                        sender.slotTo(standby).filter(slot -> slot.introduced).isPresent());
     }
 
     List<Finding> findings() {
-        return running().stream()
-                .flatMap(site -> site.findings(rivalsOf(site), isFed(site)).stream())
-                .toList();
+        return running().stream().flatMap(site -> site.findings().stream()).toList();
     }
 
-    /** Takes all steps of a real procedure, and returns whether it finished. */
-    boolean run(ModelSite site, Procedure<HandOverReport> procedure) {
+    /**
+     * Takes all steps of a real procedure, and returns whether it finished.
+     *
+     * @param afterStep lets the model see what the step has changed
+     */
+    boolean run(Procedure<HandOverReport> procedure, Runnable afterStep) {
         try {
             for (int steps = 0; steps < 10_000; steps++) {
                 world.nowNanos += 10 * ModelWorld.TICK_NANOS;
@@ -164,10 +178,10 @@ final class ModelSites {
                     } catch (AdminException e) {
                         procedure.recover(e);
                     }
+                    afterStep.run();
                 } else if (step instanceof NextStep.Wait<HandOverReport>) {
                     running().forEach(any -> ship(any, 100));
                 } else {
-                    site.tick();
                     return true;
                 }
             }
@@ -175,7 +189,7 @@ final class ModelSites {
             trace.add("  refused: " + refused.getMessage());
             return false;
         }
-        throw new AssertionError("the procedure at " + site + " does not end");
+        throw new AssertionError("the procedure does not end");
     }
 
     ModelPort portOf(ModelSite site) {
@@ -187,12 +201,13 @@ final class ModelSites {
         });
     }
 
-    /** Returns whether the site has a primary, or halves, that took the key. */
+    /** Returns whether the site has a shard that took the key. */
     boolean write(ModelSite site, String key) {
-        Optional<ModelShard> owner =
-                site.writable().stream().filter(shard -> shard.owns(key)).findFirst();
-        owner.ifPresent(shard -> {
-            shard.write(key);
+        Optional<ModelReplica> owner = site.all().stream()
+                .filter(replica -> replica.range.has(key) && replica.servesClients())
+                .findFirst();
+        owner.ifPresent(replica -> {
+            replica.shard().write(key);
             rules.acknowledged.add(key);
         });
         return owner.isPresent();
@@ -200,11 +215,10 @@ final class ModelSites {
 
     String describe() {
         return all.stream()
-                .map(site -> site + (site.lost ? " is lost" : site.isCopy ? " is a copy" : "") + ": "
-                        + site.cluster
-                                .find(SHARD)
-                                .map(shard -> shard.entries + " " + shard.standing())
-                                .orElse("no shard"))
+                .flatMap(site -> site.all().stream())
+                .map(replica -> replica + (replica.site.lost ? " is lost" : replica.isCopy ? " is a copy" : "") + ": "
+                        + replica.neighbors().state() + " " + replica.range + " " + replica.shard().entries + " "
+                        + replica.shard().standing())
                 .collect(Collectors.joining("\n", String.join("\n", trace) + "\n", ""));
     }
 }

@@ -1,39 +1,30 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.ModelSite.HALVES;
 import static io.quorate.failover.handover.ModelSite.SHARD;
 
-import io.quorate.failover.rejoin.ModelGate;
-import io.quorate.statemachine.cluster.protocol.LogOps;
-import io.quorate.statemachine.cluster.status.ReplicaStatus;
-import io.quorate.statemachine.lineage.Family;
-import io.quorate.statemachine.lineage.LineageKeeper.Successor;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.Receiver;
 import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.ship.ModelProof;
 import io.quorate.statemachine.ship.ShipTarget;
-import io.quorate.wal.log.Lsn;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.LogHistory;
-import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.SlotCommand;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.function.Consumer;
 
 /** The operator's commands on model sites. Each returns whether it was carried out. */
 final class SiteCommands {
     private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
-    /** A backup is kept away from all sites. */
-    private record Backup(ModelSite origin, ModelShard content, Set<String> files, Family family) {}
-
     private final ModelSites sites;
     private final SiteRules rules;
-    private Optional<Backup> backup = Optional.empty();
     private int serial;
 
     SiteCommands(ModelSites sites) {
@@ -41,370 +32,275 @@ final class SiteCommands {
         this.rules = sites.rules;
     }
 
-    /** Returns the slot that ships to the standby, or else a name for a new one. */
-    String slotFor(ModelSite primary, ModelSite standby) {
-        return primary.shard().stream()
-                .flatMap(shard -> shard.slots.values().stream())
-                .filter(slot -> sites.at(slot.target.orElseThrow()) == standby)
-                .map(slot -> slot.command.slot())
-                .findAny()
-                .orElseGet(() -> "slot" + ++serial);
-    }
-
-    boolean attach(ModelSite primary, ModelSite standby) {
-        return attach(primary, standby, slotFor(primary, standby));
-    }
-
     boolean write(ModelSite site) {
         return sites.write(site, (sites.world.oneIn(2) ? "a" : "z") + ++serial);
     }
 
-    boolean putFile(ModelSite site) {
-        if (!site.isPrimary() || site.isCopy) {
+    boolean putFile(ModelReplica primary) {
+        if (!primary.servesClients()) {
             return false;
         }
-        String name = "file" + ++serial;
-        site.shard().orElseThrow().write(name);
-        site.files.add(name);
-        if (site.files.size() == 1) {
-            sites.callPartners(site);
+        String name = (primary.range == ModelReplica.Range.HIGH ? "z" : "a") + "file" + ++serial;
+        primary.shard().write(name);
+        primary.files.add(name);
+        if (primary.files.size() == 1) {
+            primary.site.lineage.gotFiles(primary);
         }
         rules.acknowledgeFile(name);
         return true;
     }
 
-    /** Creates the standby if the other site has no shard. */
-    boolean attach(ModelSite primary, ModelSite standby, String slot) {
+    boolean attach(ModelReplica primary, ModelSite site, ShardId name) {
+        return attach(primary, site, name, "slot" + ++serial);
+    }
+
+    /** Creates the standby if the site has no shard of that name. */
+    boolean attach(ModelReplica primary, ModelSite site, ShardId name, String slot) {
+        Optional<ModelReplica> existing = site.find(name);
         if (!primary.isPrimary()
-                || primary.isCopy && (!standby.up || standby.shard().isPresent())
-                || standby.lost
-                || standby == primary
-                || standby.wasSplit()) {
+                || primary.isCopy && (!site.up || existing.isPresent())
+                || site.lost
+                || site.isForeign
+                || existing.filter(known -> known == primary || known.shard().isSealed())
+                        .isPresent()
+                || primary.receivers().contains(new Receiver(name, site.addresses()))
+                || primary.slots().contains(slot)) {
             return false;
         }
-        ModelShard shard = primary.shard().orElseThrow();
-        if (shard.slots.values().stream().anyMatch(known -> sites.at(known.target.orElseThrow()) == standby)) {
-            return false;
-        }
-        if (standby.up && standby.shard().isEmpty()) {
-            standby.cluster.create(SHARD, true);
-            standby.isCopy = primary.isCopy;
+        if (site.up && existing.isEmpty()) {
+            site.create(name, true).isCopy = primary.isCopy;
         }
         ModelWorld.addSlot(
-                shard,
+                primary.shard(),
                 slot,
-                new ShipTarget(List.of(standby.cluster.address), Optional.empty(), Compression.NONE).toString());
-        sites.ship(primary, 100);
-        if (!primary.isCopy
-                && sites.isFed(standby)
-                && shard.slots.containsKey(slot)
-                && shard.slots.get(slot).introduced) {
-            rules.standbys.add(standby);
-        }
+                new ShipTarget(
+                                site.addresses(),
+                                Optional.of(name).filter(as -> !as.equals(primary.id)),
+                                Compression.NONE)
+                        .toString());
+        primary.shard().slots.get(slot).createdAt = primary.shard().entries.size();
+        sites.ship(primary.site, 100);
+        primary.site.tick(false);
+        site.find(name)
+                .filter(standby -> !primary.isCopy && isShipping(primary, standby))
+                .ifPresent(rules.standbys::add);
         return true;
     }
 
-    boolean detach(ModelSite primary, String slot) {
-        if (!primary.isPrimary() && primary.shard().filter(ModelShard::isSealed).isEmpty()) {
-            return false;
-        }
-        ModelShard shard = primary.shard().orElseThrow();
-        if (primary.lineage.giveUp(primary.replica(), slot)) {
+    private static boolean isShipping(ModelReplica primary, ModelReplica standby) {
+        return primary.slotTo(standby).filter(slot -> slot.introduced).isPresent();
+    }
+
+    boolean detach(ModelReplica primary, ModelReplica standby) {
+        return primary.slotTo(standby)
+                .filter(slot -> detach(primary, slot.command.slot()))
+                .isPresent();
+    }
+
+    /** Follows {@code SlotOperations}. */
+    boolean detach(ModelReplica primary, String slot) {
+        boolean givenUp = primary.site.lineage.giveUp(primary, slot);
+        if (givenUp) {
             rules.standbys.removeIf(standby -> !sites.isFed(standby));
-        } else if (!shard.slots.containsKey(slot)) {
-            return false;
+            sites.arbiter.overrule(primary);
         }
-        if (shard.slots.containsKey(slot)) {
-            rules.standbys.remove(sites.at(shard.slots.get(slot).target.orElseThrow()));
-            shard.changeSlot(SlotCommand.of(SlotCommand.Operation.DROP, slot));
-            primary.lineage.dropped(primary.replica(), slot);
-            sites.callPartners(primary);
+        if (!primary.shard().isWritable() || !primary.slots().contains(slot)) {
+            return givenUp;
         }
+        sites.receiverOf(primary, primary.shard().slots.get(slot)).ifPresent(standby -> {
+            rules.standbys.remove(standby);
+            standby.waits &= standby.site != primary.site;
+            standby.isCopy |= standby.site == primary.site
+                    && standby.isStandby()
+                    && standby.neighbors().own() == Family.EMPTY;
+        });
+        primary.shard().changeSlot(SlotCommand.of(SlotCommand.Operation.DROP, slot));
+        primary.site.lineage.dropped(primary, slot);
         return true;
+    }
+
+    /** Returns true if the promotion of a standby would leave two primaries in its cluster, which nothing fences. */
+    static boolean hasPrimaryBeside(ModelReplica standby) {
+        return standby.site.all().stream()
+                .anyMatch(other -> other.shard().isWritable()
+                        && !other.isCopy
+                        && other.range.overlaps(standby.range)
+                        && !(isShipping(other, standby)
+                                && other.shard()
+                                        .history()
+                                        .equals(standby.shard().history())));
     }
 
     /** Follows {@code StandbyOperations}. */
-    boolean promote(ModelSite site) {
-        boolean halvesAnswer = site.isStandby()
-                && site.lineage
-                        .successorOf(site.replica())
-                        .filter(Successor::split)
-                        .map(successor -> sites.at(successor.target()))
-                        .filter(other -> site.reaches(other) && other.servesHalves())
-                        .isPresent();
-        return !halvesAnswer && takeOver(site, false);
-    }
-
-    /** Follows {@code StandbyTakeover}. */
-    boolean promoteItself(ModelSite site) {
-        if (!site.isStandby()
-                || sites.isFed(site)
-                || site.replica().standing().fork().isPresent()) {
+    boolean promote(ModelReplica standby) {
+        if (!standby.isStandby() || hasPrimaryBeside(standby)) {
             return false;
         }
-        sites.callPartners(site);
-        return site.lineage.isAttached(site.replica()) && takeOver(site, true);
-    }
-
-    private boolean takeOver(ModelSite site, boolean itself) {
-        if (!site.isStandby()) {
+        standby.site.lineage.record(standby);
+        if (standby.site.lineage.objectionToPromotion(standby).isPresent()) {
             return false;
         }
-        ModelShard shard = site.shard().orElseThrow();
-        site.lineage.record(site.replica());
-        LogHistory before = shard.history();
-        int losses = site.losses.size();
+        sites.arbiter.claim(standby, false);
+        return takeOver(standby, standby.site.lineage::promoted);
+    }
+
+    /** Follows {@code StandbyTakeover} and {@code TakeoverDriver}. */
+    boolean promoteItself(ModelReplica standby) {
+        if (!standby.isStandby() || sites.isFed(standby)) {
+            return false;
+        }
+        if (standby.guard().forbidsPromotion()) {
+            return !hasPrimaryBeside(standby) && sites.arbiter.claim(standby, true) && takeOver(standby, any -> {});
+        }
+        standby.site.lineage.askBeforeTakeover(standby);
+        if (!standby.waits || !standby.neighbors().state().mayPromoteItself()) {
+            return false;
+        }
+        rules.checkNoTwinWasPromoted(standby);
+        return !hasPrimaryBeside(standby) && takeOver(standby, standby.site.lineage::promotedItself);
+    }
+
+    private boolean takeOver(ModelReplica standby, Consumer<ModelReplica> report) {
+        LogHistory before = standby.shard().history();
+        int losses = standby.site.losses.size();
+        boolean remote = standby.site.all().stream()
+                        .noneMatch(other -> other.slotTo(standby).isPresent())
+                && standby.neighbors().own().linkOf(standby.member().side()).isPresent();
         try {
-            shard.promote(Inheritance.NOTHING);
+            standby.shard().promote(Inheritance.NOTHING);
         } catch (AdminException refused) {
             return false;
         }
-        if (itself) {
-            site.lineage.promotedItself(site.replica());
+        report.accept(standby);
+        standby.site.tick(false);
+        sites.ship(standby.site, 0);
+        standby.isDrill |= standby.site.lineage.isSeparateFrom(standby, before);
+        standby.isCopy |= standby.isDrill;
+        rules.promoted(standby);
+        if (!standby.isCopy) {
+            rules.announceWhatItLacks(standby);
+            rules.checkFilesAfterPromotion(standby, remote && standby.site.losses.size() == losses);
         }
-        site.tick();
-        rules.standbys.remove(site);
-        site.isDrill |= site.lineage.isCopyOf(before, shard.history());
-        site.isCopy |= site.isDrill;
-        if (!site.isCopy) {
-            rules.promotedLast = rules.promotedLast.map(earlier -> site);
-            rules.announceWhatItLacks(shard);
-            rules.checkFilesAfterPromotion(site, losses);
-        }
-        sites.callPartners(site);
         return true;
     }
 
     /** Detaches a standby that is in reach, promotes it, and attaches it again by mistake. */
-    boolean drill(ModelSite primary, ModelSite standby) {
-        sites.settle();
-        String slot = slotFor(primary, standby);
-        if (!primary.isPrimary() || !isShipping(primary, slot) || !detach(primary, slot)) {
+    boolean drill(ModelReplica primary, ModelReplica standby) {
+        if (!isShipping(primary, standby) || !standby.guard().isAbsent()) {
             return false;
         }
         sites.settle();
-        standby.isCopy = true;
-        return promote(standby) && attach(primary, standby, slot);
+        if (!primary.isPrimary() || !isShipping(primary, standby) || !detach(primary, standby)) {
+            return false;
+        }
+        sites.settle();
+        standby.isCopy |= !sites.isFed(standby);
+        if (standby.isCopy && promote(standby)) {
+            attach(primary, standby.site, standby.id);
+        }
+        return true;
     }
 
-    private static boolean isShipping(ModelSite primary, String slot) {
-        return primary.shard()
-                .map(shard -> shard.slots.get(slot))
-                .filter(found -> found.introduced)
-                .isPresent();
+    boolean setArbiter(ModelReplica primary, ModelReplica standby) {
+        return primary.servesClients()
+                && primary.site != standby.site
+                && primary.site.reaches(standby.site)
+                && isShipping(primary, standby)
+                && sites.arbiter.set(primary, standby);
     }
 
-    boolean switchOver(ModelSite primary, ModelSite standby) {
-        String slot = slotFor(primary, standby);
+    boolean switchOver(ModelReplica primary, ModelReplica standby) {
         if (!primary.isPrimary()
-                || !primary.reaches(standby)
-                || !isShipping(primary, slot)
-                || !primary.files.isEmpty()) {
+                || primary.site == standby.site
+                || !primary.site.reaches(standby.site)
+                || !isShipping(primary, standby)
+                || primary.hasFiles()
+                || hasPrimaryBeside(standby)
+                || !primary.guard().isAbsent()
+                || !standby.guard().isAbsent()) {
             return false;
         }
+        String slot = primary.slotTo(standby).orElseThrow().command.slot();
         boolean done = sites.run(
-                standby,
-                new StandbySwitchover(sites.portOf(primary), sites.portOf(standby), SHARD, line -> {})
-                        .procedure(new StandbySwitchover.Request(slot, List.of(), false, MAX_PAUSE)));
-        if (standby.shard().filter(ModelShard::isWritable).isPresent()) {
-            standby.tick();
-            rules.promotedLast = rules.promotedLast.map(earlier -> standby.isCopy ? earlier : standby);
-            rules.standbys.remove(standby);
+                new StandbySwitchover(sites.portOf(primary.site), sites.portOf(standby.site), primary.id, line -> {})
+                        .procedure(new StandbySwitchover.Request(slot, List.of(), false, MAX_PAUSE)),
+                () -> {});
+        if (standby.shard().isWritable()) {
+            standby.site.tick(false);
+            rules.promoted(standby);
         }
         return done;
     }
 
-    boolean split(ModelSite site) {
-        if (!site.isPrimary() || site.isCopy || !site.files.isEmpty() || site.wasSplit()) {
+    /** The lineage runs between the steps, so it also sees the halves before their predecessor is sealed. */
+    boolean split(ModelReplica shard) {
+        ModelSite site = shard.site;
+        if (!shard.id.equals(SHARD)
+                || shard.range != ModelReplica.Range.ALL
+                || shard.hasFiles()
+                || !shard.guard().isAbsent()
+                || HALVES.stream().anyMatch(site.cluster.shards::containsKey)
+                || !shard.servesClients()) {
             return false;
         }
-        boolean done = sites.run(
-                site,
-                new ShardSplit(sites.portOf(site), SHARD, line -> {})
-                        .procedure(new ShardSplit.Request(List.of(), Optional.of("m"), Optional.empty(), MAX_PAUSE)));
-        rules.promotedLast = rules.promotedLast.filter(any -> !done);
-        return done;
+        sites.settle();
+        if (shard.servesClients()) {
+            List.copyOf(shard.slots()).forEach(slot -> detach(shard, slot)); // A shard with a standby cannot be split.
+        }
+        return shard.servesClients()
+                && sites.run(
+                        new ShardSplit(sites.portOf(site), SHARD, line -> {})
+                                .procedure(new ShardSplit.Request(
+                                        List.of(), Optional.of(ModelSite.SPLIT_KEY), Optional.empty(), MAX_PAUSE)),
+                        () -> {
+                            HALVES.stream()
+                                    .filter(name -> site.cluster.find(name).isPresent())
+                                    .forEach(name -> {
+                                        ModelReplica half =
+                                                site.replicas.computeIfAbsent(name, id -> new ModelReplica(site, id));
+                                        half.range = name.equals(HALVES.get(0))
+                                                ? ModelReplica.Range.LOW
+                                                : ModelReplica.Range.HIGH;
+                                        half.promotion = shard.promotion;
+                                    });
+                            site.tick(true);
+                        });
     }
 
-    boolean remove(ModelSite site) {
-        if (site.shard().isEmpty()) {
-            return false;
-        }
-        rules.giveUpFiles(site.files);
-        rules.standbys.remove(site);
-        site.remove();
+    boolean remove(ModelReplica replica) {
+        rules.giveUpFiles(replica.files);
+        rules.standbys.remove(replica);
+        replica.site.remove(replica);
         rules.acceptDestruction();
         return true;
     }
 
-    /** Loses a majority, and with it the last entries of the present timeline. */
-    boolean recover(ModelSite site) {
-        Optional<ModelShard> found = site.shard()
-                .filter(shard -> !shard.isSealed() && shard.history().life() > 0);
-        if (found.isEmpty()) {
+    /** Loses a majority, and with it the last entries of the present timeline, and perhaps the last change of a primary's guard. */
+    boolean recover(ModelReplica replica) {
+        ModelShard shard = replica.shard();
+        if (shard.isSealed() || shard.history().life() == 0) {
             return false;
         }
-        ModelShard shard = found.get();
+        replica.site.tick(false);
         long begin =
                 shard.history().lives().get(shard.history().life() - 1).after().value() + 1;
         int kept = (int)
                 Math.min(shard.entries.size(), Math.max(begin, shard.entries.size() - sites.world.random.nextInt(6)));
         ModelShard next = shard.recovered(kept);
-        site.cluster.shards.put(SHARD, next);
-        Set<String> lostFiles = new TreeSet<>(site.files);
+        if (next.isWritable() && replica.guard().needsLease() && sites.world.oneIn(2)) {
+            sites.trace.add("  without its last guard");
+            next.changeGuard(replica.earlierGuard);
+        }
+        replica.site.cluster.shards.put(replica.id, next);
+        replica.earlierGuard = replica.guard();
+        Set<String> lostFiles = new TreeSet<>(replica.files);
         lostFiles.removeAll(next.rows);
-        site.files.removeAll(lostFiles);
+        replica.files.removeAll(lostFiles);
         rules.giveUpFiles(lostFiles);
         if (next.isWritable()) {
-            rules.announceWhatItLacks(next);
+            rules.announceWhatItLacks(replica);
         }
         rules.acceptDestruction();
         return true;
-    }
-
-    boolean backUp(ModelSite site) {
-        if (!site.isPrimary()
-                || site.isCopy
-                || site.shard().orElseThrow().entries.isEmpty()) {
-            return false;
-        }
-        site.tick();
-        ModelShard content = new ModelCluster(0).create(SHARD, true);
-        content.follow(site.shard().orElseThrow(), Integer.MAX_VALUE / 2);
-        backup = Optional.of(new Backup(site, content, Set.copyOf(site.files), site.lineage.family()));
-        return true;
-    }
-
-    /** Follows {@code LineageAdoption} and {@code LineageKeeper.holdRestored}. */
-    boolean restore(ModelSite site) {
-        if (backup.isEmpty() || site.shard().isPresent() || site.wasSplit()) {
-            return false;
-        }
-        Backup saved = backup.get();
-        boolean replaces = saved.origin() == site
-                || !site.reaches(saved.origin())
-                || !saved.origin().isPrimary();
-        if (replaces) {
-            site.lineage.adopt(saved.family(), saved.origin().lineage);
-        }
-        ModelShard shard = site.cluster.create(SHARD, true);
-        shard.follow(saved.content(), Integer.MAX_VALUE / 2);
-        if (!replaces) {
-            site.lineage.separate(site.replica());
-        }
-        site.isCopy = !site.lineage.takesPart();
-        rules.promotedLast = Optional.empty();
-        sites.callPartners(site);
-        if (site.lineage.holds(site.replica())) {
-            rules.giveUpFiles(saved.files()); // The restore reports that it could not write them.
-        } else {
-            shard.promote(Inheritance.NOTHING, true);
-            site.files.addAll(saved.files());
-            rules.announceWhatItLacks(shard);
-        }
-        site.tick();
-        return true;
-    }
-
-    /** @param meanwhile runs before each call of the gate, and before the removal */
-    boolean rejoin(ModelSite site, boolean keep, boolean dropFiles, Runnable meanwhile) {
-        if (!site.isStandby() || site.replica().standing().fork().isEmpty() || !site.files.isEmpty() && !dropFiles) {
-            return false;
-        }
-        ModelShard shard = site.shard().orElseThrow();
-        int fork = forkOf(site);
-        if (!keep && site.files.isEmpty() && shard.entries.size() <= fork) {
-            return false;
-        }
-        Runnable save = () -> site.kept.addAll(shard.entries.subList(fork, shard.entries.size()));
-        if (!new Gate(site, meanwhile).pass(new Lsn(fork), keep, save)) {
-            return false;
-        }
-        meanwhile.run();
-        rules.announced.addAll(site.kept); // Its output says where they are.
-        rules.giveUpFiles(site.files);
-        rules.standbys.remove(site);
-        site.remove();
-        site.cluster.create(SHARD, true);
-        return true;
-    }
-
-    private List<ModelShard> possibleSuccessors(ModelSite site) {
-        return site.lineage
-                .successorOf(site.replica())
-                .map(known -> Stream.of(known.target()))
-                .orElseGet(() -> site.replica().slots().values().stream())
-                .map(sites::at)
-                .filter(site::reaches)
-                .flatMap(other -> other.shard().stream())
-                .toList();
-    }
-
-    /** Follows {@code ForkOperations}. If the logs cannot be compared, it relies on what the standbys have confirmed. */
-    private int forkOf(ModelSite site) {
-        ModelShard shard = site.shard().orElseThrow();
-        Lsn promotion = shard.standing().fork().orElseThrow();
-        boolean comparable = possibleSuccessors(site).stream()
-                .anyMatch(other -> shard.history().isContinuedBy(other.history())
-                        && shard.history().branchPoint(other.history()).equals(promotion));
-        long common = site.lineage
-                .successorOf(site.replica())
-                .map(Successor::common)
-                .orElse(promotion)
-                .value();
-        long confirmed = shard.slots.values().stream()
-                .mapToLong(slot -> slot.applied)
-                .min()
-                .orElse(0);
-        return (int) LongStream.of(shard.entries.size(), promotion.value(), common, comparable ? common : confirmed)
-                .min()
-                .orElseThrow();
-    }
-
-    private final class Gate extends ModelGate {
-        private final ModelSite site;
-        private final Runnable meanwhile;
-
-        Gate(ModelSite site, Runnable meanwhile) {
-            this.site = site;
-            this.meanwhile = meanwhile;
-        }
-
-        private ModelShard shard() {
-            return site.shard().orElseThrow();
-        }
-
-        @Override
-        public ReplicaStatus leader() {
-            return shard().status();
-        }
-
-        @Override
-        public Optional<LogOps.Held> askSuccessor(Lsn last) {
-            meanwhile.run();
-            boolean proven = possibleSuccessors(site).stream()
-                    .anyMatch(other ->
-                            ModelProof.proves(other.history(), new Lsn(other.entries.size()), shard().history(), last));
-            boolean removed = site.lineage
-                    .successorOf(site.replica())
-                    .filter(Successor::removed)
-                    .isPresent();
-            return Optional.of(new LogOps.Held(proven, "", removed));
-        }
-
-        @Override
-        protected void keepCopy() {
-            site.kept.addAll(shard().rows);
-        }
-
-        /** Follows {@code StandbyOperations}. */
-        @Override
-        public void banPromotion() {
-            meanwhile.run();
-            if (shard().standing().fork().isEmpty()) {
-                throw ModelShard.refused("it was promoted");
-            }
-            shard().changeGuard(ShardGuard.IN_DOUBT);
-        }
     }
 }

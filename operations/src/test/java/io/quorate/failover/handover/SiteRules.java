@@ -1,42 +1,56 @@
 package io.quorate.failover.handover;
 
 import io.quorate.failover.handover.SafetyRules.Rule;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.lineage.core.Endings;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.Neighbors;
+import io.quorate.statemachine.lineage.core.Side;
+import io.quorate.topology.ShardId;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** What the clients and the operator of several sites were told, and the five rules for it. */
 final class SiteRules {
     final Set<String> acknowledged = new TreeSet<>();
+
     /** The keys whose loss a command's output or a finding has announced, and those that the operator gave up. */
     final Set<String> announced = new HashSet<>();
+
     /** The standbys that the operator has attached, and has not given up. */
-    final Set<ModelSite> standbys = new LinkedHashSet<>();
-    /** Empty after a restore or a split, which fence by other rules than the order of promotions. */
-    Optional<ModelSite> promotedLast = Optional.empty();
+    final Set<ModelReplica> standbys = new LinkedHashSet<>();
+
+    /** A restore fences nothing, so from then on two writable sides may be reported instead. */
+    boolean restored;
 
     private final ModelSites sites;
     private final Set<String> files = new TreeSet<>();
+
+    /** The shard and the keys of each promotion, in their order. */
+    private final List<Map.Entry<ModelReplica, ModelReplica.Range>> promotions = new ArrayList<>();
+
     private Set<String> stored = Set.of();
 
     SiteRules(ModelSites sites) {
         this.sites = sites;
     }
 
-    private Set<String> storedNow() {
-        return storedAt(site -> true);
-    }
-
-    private Set<String> storedAt(Predicate<ModelSite> counts) {
+    private Set<String> storedIn(Predicate<ModelReplica> counts) {
         Set<String> keys = new HashSet<>();
         for (ModelSite site : sites.all) {
-            if (!site.lost && counts.test(site)) {
+            if (!site.lost) {
                 keys.addAll(site.kept);
-                site.shards().forEach(shard -> keys.addAll(shard.rows));
+                site.all().stream().filter(counts).forEach(replica -> replica.shard().rows.stream()
+                        .filter(replica.range::has)
+                        .forEach(keys::add));
             }
         }
         return keys;
@@ -44,13 +58,13 @@ final class SiteRules {
 
     /** A fault, or a command that says that it gives up data, may have taken the last copy of a key. */
     void acceptDestruction() {
-        Set<String> inUse = storedAt(site -> !site.isCopy);
+        Set<String> inUse = storedIn(replica -> !replica.isCopy);
         acknowledged.stream().filter(key -> !inUse.contains(key)).forEach(announced::add);
-        stored = storedNow();
+        stored = storedIn(replica -> true);
     }
 
     void checkNothingDeleted() {
-        Set<String> now = storedNow();
+        Set<String> now = storedIn(replica -> true);
         for (String key : acknowledged) {
             Rule.LAST_COPY_IS_KEPT.check(
                     now.contains(key) || announced.contains(key) && !stored.contains(key),
@@ -60,14 +74,16 @@ final class SiteRules {
     }
 
     /** A promotion, a recovery and a restore each say with which entry the shard goes on. */
-    void announceWhatItLacks(ModelShard shard) {
-        acknowledged.stream().filter(key -> !shard.rows.contains(key)).forEach(announced::add);
+    void announceWhatItLacks(ModelReplica replica) {
+        acknowledged.stream()
+                .filter(key -> replica.range.has(key) && !replica.shard().rows.contains(key))
+                .forEach(announced::add);
     }
 
     /** The operator has given a standby up, by a step which says that this may give up data. */
-    void giveUpWhatOnlyItHas(ModelSite standby, ModelSite primary) {
-        standby.shard().orElseThrow().rows.stream()
-                .filter(key -> !primary.shard().orElseThrow().rows.contains(key))
+    void giveUpWhatOnlyItHas(ModelReplica standby, ModelReplica primary) {
+        standby.shard().rows.stream()
+                .filter(key -> !primary.shard().rows.contains(key))
                 .forEach(announced::add);
     }
 
@@ -75,14 +91,17 @@ final class SiteRules {
         files.add(name);
     }
 
-    /** The output of a promotion covers only the entries that did not arrive, so a file before those needs a finding. */
-    void checkFilesAfterPromotion(ModelSite site, int lossesBefore) {
+    /**
+     * The output of a promotion covers only the entries that did not arrive, so a file before those needs a finding.
+     *
+     * @param silent whether it followed another cluster, and has recorded no loss
+     */
+    void checkFilesAfterPromotion(ModelReplica promoted, boolean silent) {
         Set<String> missing = new TreeSet<>(files);
-        missing.retainAll(site.shard().orElseThrow().rows);
-        missing.removeAll(site.files);
+        missing.retainAll(promoted.shard().rows);
+        missing.removeAll(promoted.files);
         Rule.NO_SILENT_LOSS.check(
-                missing.isEmpty() || site.losses.size() > lossesBefore,
-                () -> site + " lacks the files " + missing + ", and does not say so");
+                missing.isEmpty() || !silent, () -> promoted + " lacks the files " + missing + ", and does not say so");
         files.removeAll(missing);
     }
 
@@ -91,65 +110,153 @@ final class SiteRules {
         files.removeAll(names);
     }
 
-    void checkAfterContact(ModelSite one, ModelSite other) {
-        boolean reported =
-                sites.rivalsOf(one).contains(other) || sites.rivalsOf(other).contains(one);
-        Rule.ONE_WRITABLE_SIDE.check(
-                one.writable().isEmpty() || other.writable().isEmpty() || reported,
-                () -> one + " and " + other + " have met, and both take writes");
-    }
-
-    /** The copy of a drill must not make its original look unhealthy. */
-    void checkNoCopyIsARival() {
-        for (ModelSite site : sites.running()) {
-            Rule.THERE_IS_A_WAY_ON.check(
-                    !site.isPrimary()
-                            || site.isCopy
-                            || sites.rivalsOf(site).stream().noneMatch(other -> other.isDrill),
-                    () -> site + " takes the copy of a drill for a second writable side");
+    void promoted(ModelReplica replica) {
+        standbys.remove(replica);
+        replica.waits = false;
+        sites.arbiter.overrule(replica);
+        if (!replica.isCopy) {
+            promotions.add(Map.entry(replica, replica.range));
+            replica.promotion = promotions.size();
         }
     }
 
+    /** Only a later promotion may stop a primary. A split, a restore and a recovery are none. */
     void checkNoWrongFence() {
-        promotedLast.ifPresent(site -> Rule.ONE_WRITABLE_SIDE.check(
-                site.lost
-                        || site.isCopy
-                        || site.shard()
-                                .flatMap(shard -> shard.standing().fork())
-                                .isEmpty(),
-                () -> site + " is fenced, although no other side was promoted after it"));
+        for (ModelReplica replica : sites.replicas()) {
+            Rule.ONE_WRITABLE_SIDE.check(
+                    !replica.isFormerPrimary()
+                            || replica.isCopy && !replica.site.isForeign
+                            || !replica.site.isForeign
+                                    && promotions.stream()
+                                            .skip(replica.promotion)
+                                            .anyMatch(later -> later.getKey() != replica),
+                    () -> replica + " is fenced, although no other side was promoted after it");
+        }
+    }
+
+    void checkLeases() {
+        List<ModelReplica> writers = sites.arbiter.writersWithoutLease();
+        Rule.ONE_WRITABLE_SIDE.check(writers.isEmpty(), () -> writers + " take writes after the arbiter's vote");
+    }
+
+    /** Two standbys of one primary cannot agree without it, so the second must not promote itself. */
+    void checkNoTwinWasPromoted(ModelReplica standby) {
+        Optional<Side> primary = primaryOf(standby);
+        Rule.ONE_WRITABLE_SIDE.check(
+                standby.site.all().stream()
+                        .noneMatch(other -> other.servesClients()
+                                && other.promotion > 0
+                                && primary.isPresent()
+                                && primary.equals(primaryOf(other))
+                                && other.attachedAfter == standby.attachedAfter
+                                && other.promotion > standby.attachedAfter
+                                && !standby.shard()
+                                        .history()
+                                        .equals(other.shard().history())),
+                () -> standby + " promotes itself beside another standby of its primary");
+    }
+
+    private static Optional<Side> primaryOf(ModelReplica standby) {
+        return standby.neighbors().own().linkOf(standby.member().side()).map(link -> link.attachment()
+                .primary());
+    }
+
+    int promotionCount() {
+        return promotions.size();
+    }
+
+    private static boolean reports(ModelSite site, ModelSite other) {
+        return site.lineage.findings().stream()
+                .anyMatch(finding ->
+                        finding.code() == Code.TWO_SIDES && finding.message().contains(other.cluster.id.toString()));
+    }
+
+    /** Checks the sides that take writes once all messages have arrived. */
+    void checkSettled() {
+        List<ModelReplica> primaries =
+                sites.replicas().stream().filter(ModelReplica::isPrimary).toList();
+        for (ModelReplica one : primaries) {
+            for (ModelReplica other : primaries) {
+                if (one.site != other.site && !one.isCopy && one.site.reaches(other.site)) {
+                    checkPair(one, other);
+                }
+            }
+        }
+    }
+
+    private void checkPair(ModelReplica one, ModelReplica other) {
+        if (other.site.isForeign) {
+            Rule.HEALTHY_MEANS_HEALTHY.check(
+                    !other.successors.contains(one) || reports(one.site, other.site),
+                    () -> one + " does not report " + other + ", which came back empty");
+        } else if (other.isDrill && other.site.all().size() == 1) {
+            Rule.THERE_IS_A_WAY_ON.check(
+                    !reports(one.site, other.site),
+                    () -> one + " takes the copy of a drill for a second writable side");
+        } else if (!other.isCopy && one.range.overlaps(other.range) && (knows(one, other) || knows(other, one))) {
+            Rule.ONE_WRITABLE_SIDE.check(
+                    reports(one.site, other.site) || reports(other.site, one.site),
+                    () -> one + " and " + other + " have met, and both take writes");
+            Rule.ONE_WRITABLE_SIDE.check(
+                    restored || !mustDecide(one, other),
+                    () -> one + " and " + other + " both take writes, although a promotion decides between them");
+        }
+    }
+
+    /** A side is believed only if it is known. A half is not, so the whole shard only has to know the cluster that it was split in. */
+    private static boolean mustDecide(ModelReplica one, ModelReplica other) {
+        boolean isHalf = one.range != other.range
+                && other.range == ModelReplica.Range.ALL
+                && one.site.cluster.shards.containsKey(ModelSite.SHARD)
+                && one.site.cluster.shards.get(ModelSite.SHARD).isSealed();
+        return knows(one, other) && (knows(other, one) || isHalf);
+    }
+
+    /** Returns true if the family of a shard, or of one that was split or replaced in its cluster, has the other as a side. */
+    private static boolean knows(ModelReplica one, ModelReplica other) {
+        Neighbors neighbors = one.neighbors();
+        Stream<ShardId> predecessors = neighbors.predecessors().stream().filter(shard -> new Endings(
+                        neighbors.families().get(shard))
+                .isSuccessorOf(new Side(one.site.cluster.id, shard), one.shard().history()));
+        return Stream.concat(Stream.of(one.id), predecessors)
+                .flatMap(shard -> neighbors.families().getOrDefault(shard, Family.EMPTY).sites().stream())
+                .anyMatch(site -> site.side().equals(other.member().side()));
     }
 
     /** The notice about an idle standby says that it may have writes which the successor lacks. */
-    private static boolean namesAsLeftBehind(ModelSite site, String key) {
-        return site.shard().filter(shard -> shard.rows.contains(key)).isPresent()
-                && site.lineage.reportsIdleStandby(site.replica());
+    private static boolean namesAsLeftBehind(ModelReplica replica, String key) {
+        return replica.shard().rows.contains(key)
+                && replica.site.lineage.findings().stream()
+                        .anyMatch(finding -> finding.code() == Code.STANDBY_IDLE
+                                && finding.shard().equals(replica.id.value()));
     }
 
-    /** Checks what the status promises once no site has a finding. */
+    /** Checks what the status promises once no site has a finding. A key has no primary if the operator has removed or demoted that. */
     void checkHealthy() {
-        List<ModelShard> writable = sites.running().stream()
-                .flatMap(site -> site.writable().stream())
-                .toList();
-        if (writable.isEmpty()) {
-            return; // The operator has removed or demoted the primary.
-        }
+        List<ModelReplica> writable =
+                sites.replicas().stream().filter(ModelReplica::servesClients).toList();
         for (String key : acknowledged) {
+            List<ModelReplica> owners =
+                    writable.stream().filter(replica -> replica.range.has(key)).toList();
             Rule.NO_SILENT_LOSS.check(
                     announced.contains(key)
-                            || writable.stream().anyMatch(shard -> shard.rows.contains(key))
-                            || sites.running().stream()
-                                    .anyMatch(site -> site.kept.contains(key) || namesAsLeftBehind(site, key)),
+                            || owners.isEmpty()
+                            || owners.stream()
+                                    .anyMatch(replica -> replica.shard().rows.contains(key))
+                            || sites.running().stream().anyMatch(site -> site.kept.contains(key))
+                            || sites.replicas().stream().anyMatch(replica -> namesAsLeftBehind(replica, key)),
                     () -> "no primary has " + key + ", and nothing has said so");
         }
-        for (ModelSite standby : standbys) {
+        for (ModelReplica standby : standbys) {
+            List<ModelReplica> owners = writable.stream()
+                    .filter(replica -> replica.range == standby.range)
+                    .toList();
             Rule.HEALTHY_MEANS_HEALTHY.check(
-                    standby.lost
-                            || writable.stream().noneMatch(shard -> shard.id.equals(ModelSite.SHARD))
-                            || writable.stream()
-                                    .anyMatch(shard ->
-                                            shard.entries.equals(standby.shard().orElseThrow().entries)),
-                    () -> "all sites are healthy, but the standby at " + standby + " receives nothing");
+                    !standby.exists()
+                            || owners.isEmpty()
+                            || owners.stream()
+                                    .anyMatch(replica -> replica.shard().entries.equals(standby.shard().entries)),
+                    () -> "all sites are healthy, but the standby " + standby + " receives nothing");
         }
     }
 }

@@ -1,16 +1,15 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.ModelSite.SECOND;
 import static io.quorate.failover.handover.ModelSite.SHARD;
 
 import io.quorate.failover.handover.ModelSite.Finding;
 import io.quorate.failover.handover.SafetyRules.Rule;
-import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.Advice;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.FindingsText;
-import io.quorate.statemachine.ship.ShipTarget;
-import io.quorate.wal.ship.ShardGuard;
+import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One seed: random commands and faults on three sites, and then an operator who takes the steps that the status advises. */
@@ -29,15 +29,17 @@ final class SiteSimulation {
     private static final int STEPS = 30;
     private static final int MOST_ADVISED_STEPS = 100;
 
-    private record Action(String name, BiPredicate<ModelSite, ModelSite> effect) {}
+    /** The first shard is at a site that runs. */
+    private record Action(String name, BiPredicate<ModelReplica, ModelSite> effect) {}
 
-    /** The commands and faults that took effect. */
+    /** The commands and faults that took effect, and the states that a side was in. */
     final Set<String> outcomes = new TreeSet<>();
 
     private final long seed;
     private final ModelSites sites;
     private final SiteRules rules;
     private final SiteCommands commands;
+    private final SiteBackups backups;
     private final List<Action> actions = new ArrayList<>();
     private final Map<Finding, Integer> nextSteps = new HashMap<>();
 
@@ -46,51 +48,82 @@ final class SiteSimulation {
         this.sites = new ModelSites(seed);
         this.rules = sites.rules;
         this.commands = new SiteCommands(sites);
+        this.backups = new SiteBackups(sites);
         addCommands();
         addFaults();
     }
 
-    private void add(String name, int weight, BiPredicate<ModelSite, ModelSite> effect) {
-        actions.addAll(Collections.nCopies(weight, new Action(name, effect)));
+    private void add(String name, int weight, BiPredicate<ModelReplica, ModelSite> effect) {
+        // Each seed leaves some actions out and favors others, which gives long runs of the same few.
+        int factor = List.of(0, 1, 1, 3).get(sites.world.random.nextInt(4));
+        actions.addAll(Collections.nCopies(weight * factor, new Action(name, effect)));
+    }
+
+    /** Adds an action on a shard and one of its standbys. */
+    private void addForStandby(String name, int weight, BiPredicate<ModelReplica, ModelReplica> effect) {
+        add(name, weight, (shard, other) -> {
+            List<ModelReplica> standbys = shard.shard().slots.values().stream()
+                    .flatMap(slot -> sites.receiverOf(shard, slot).stream())
+                    .toList();
+            if (standbys.isEmpty()) {
+                return false;
+            }
+            ModelReplica standby = pick(standbys);
+            sites.trace.set(sites.trace.size() - 1, name + " " + shard + " " + standby);
+            return effect.test(shard, standby);
+        });
     }
 
     private void addCommands() {
-        add("put a file", 2, (site, other) -> commands.putFile(site));
-        add("attach", 8, commands::attach);
-        add("detach", 3, (site, other) -> commands.detach(site, commands.slotFor(site, other)));
-        add("promote", 4, (site, other) -> commands.promote(site));
-        add("promote itself", 3, (site, other) -> commands.promoteItself(site));
-        add("drill", 2, commands::drill);
-        add("switch over", 6, commands::switchOver);
-        add("split", 2, (site, other) -> commands.split(site));
-        add("remove", 1, (site, other) -> commands.remove(site));
-        add("back up", 4, (site, other) -> commands.backUp(site));
-        add("restore", 3, (site, other) -> commands.restore(site));
-        add("rejoin", 4, (site, other) -> commands.rejoin(site, false, false, () -> {}));
-        add("rejoin beside a promotion", 4, (site, other) -> commands.rejoin(site, false, true, () -> race(site)));
-        add("follow advice", 3, (site, other) -> takeAdvisedStep());
+        add("put a file", 1, (shard, other) -> commands.putFile(shard));
+        add("attach", 8, (shard, other) -> commands.attach(shard, other, shard.id));
+        add("attach a second standby", 2, (shard, other) -> commands.attach(shard, other, SECOND));
+        add("attach a standby beside", 1, (shard, other) -> commands.attach(shard, shard.site, SECOND));
+        add(
+                "attach a half to an old standby",
+                1,
+                (shard, other) -> !shard.id.equals(SHARD) && commands.attach(shard, other, SHARD));
+        addForStandby("detach", 3, commands::detach);
+        addForStandby("drill", 2, commands::drill);
+        addForStandby("switch over", 6, commands::switchOver);
+        addForStandby("set an arbiter", 8, commands::setArbiter);
+        add("remove an arbiter", 1, (shard, other) -> !shard.guard().isAbsent() && sites.arbiter.remove(shard, false));
+        add("promote", 6, (shard, other) -> commands.promote(shard));
+        add("promote itself", 8, (shard, other) -> commands.promoteItself(shard));
+        add("split", 2, (shard, other) -> commands.split(shard));
+        add("remove", 1, (shard, other) -> commands.remove(shard));
+        add("back up", 2, (shard, other) -> backups.backUp(shard.site));
+        add("restore", 8, (shard, other) -> other.up && backups.restore(other));
+        add("rejoin", 4, (shard, other) -> new SiteRejoin(shard, () -> {}).run(false, false));
+        add("rejoin beside a promotion", 4, (shard, other) -> new SiteRejoin(shard, () -> race(shard))
+                .run(false, true));
+        add("follow advice", 2, (shard, other) -> takeAdvisedStep());
     }
 
     private void addFaults() {
-        add("recover", 2, (site, other) -> commands.recover(site));
-        add("cut", 3, (site, other) -> site.cutOffFrom.add(other) && other.cutOffFrom.add(site));
-        add("heal", 3, (site, other) -> site.cutOffFrom.remove(other) && other.cutOffFrom.remove(site));
-        add("stop", 2, (site, other) -> stop(other, false));
-        add("lose", 1, (site, other) -> stop(other, true));
+        add("recover", 2, (shard, other) -> commands.recover(shard));
+        add("cut", 3, (shard, other) -> shard.site.cutOffFrom.add(other) && other.cutOffFrom.add(shard.site));
+        add("heal", 3, (shard, other) -> shard.site.cutOffFrom.remove(other) && other.cutOffFrom.remove(shard.site));
+        add(
+                "cut or heal the arbiter",
+                1,
+                (shard, other) -> sites.arbiter.cutOff.add(other) || sites.arbiter.cutOff.remove(other));
+        add("stop", 2, (shard, other) -> stop(other, false));
+        add("lose", 1, (shard, other) -> sites.world.oneIn(2) && stop(other, true));
         add(
                 "lose a successor",
-                6,
-                (site, other) ->
-                        site.shard().flatMap(shard -> shard.standing().fork()).isPresent()
-                                && other.isPrimary()
-                                && stop(other, true));
-        add("start", 4, (site, other) -> start(other));
+                3,
+                (shard, other) -> shard.isFormerPrimary()
+                        && other.all().stream().anyMatch(ModelReplica::isPrimary)
+                        && stop(other, true));
+        add("start", 8, (shard, other) -> start(other));
+        add("come back empty", 1, (shard, other) -> comeBackEmpty(other));
     }
 
-    private void race(ModelSite site) {
-        if (sites.world.oneIn(4) && commands.promote(site)) {
+    private void race(ModelReplica former) {
+        if (sites.world.oneIn(4) && commands.promote(former)) {
             sites.trace.add("  promoted meanwhile");
-            commands.write(site);
+            commands.write(former.site);
         }
     }
 
@@ -100,7 +133,7 @@ final class SiteSimulation {
         }
         site.up = false;
         site.lost = forever;
-        site.shards().forEach(shard -> shard.slots.values().forEach(slot -> slot.introduced = false));
+        site.all().forEach(replica -> replica.shard().slots.values().forEach(slot -> slot.introduced = false));
         rules.acceptDestruction();
         return true;
     }
@@ -109,20 +142,45 @@ final class SiteSimulation {
         if (site.up || site.lost) {
             return false;
         }
-        site.up = true;
-        sites.callPartners(site);
+        site.start();
+        return true;
+    }
+
+    /** A lost site returns without its disks, and bootstraps the shard again. */
+    private boolean comeBackEmpty(ModelSite lost) {
+        if (!lost.lost || lost.isForeign) {
+            return false;
+        }
+        int index = sites.all.indexOf(lost);
+        ModelSite site = new ModelSite(sites, new ModelCluster(index + 1, 2));
+        site.isForeign = true;
+        sites.all.set(index, site);
+        ModelReplica shard = site.create(SHARD, false);
+        shard.isCopy = true;
+        shard.successors = lost.find(SHARD).stream()
+                .flatMap(former -> sites.replicas().stream()
+                        .filter(other -> former.slotTo(other).isPresent()
+                                && other.neighbors().isAttached()
+                                && other.neighbors()
+                                        .own()
+                                        .linkOf(other.member().side())
+                                        .orElseThrow()
+                                        .attachment()
+                                        .primary()
+                                        .equals(former.member().side())))
+                .collect(Collectors.toSet());
+        site.start();
         return true;
     }
 
     void run() {
         try {
-            ModelSite first = sites.all.get(0);
-            first.cluster.create(SHARD, false);
-            rules.promotedLast = Optional.of(first);
-            commands.write(first);
-            commands.attach(first, sites.all.get(1));
-            if (sites.world.oneIn(2)) {
-                commands.attach(first, sites.all.get(2));
+            sites.all.forEach(ModelSite::start);
+            ModelReplica first = sites.all.get(0).create(SHARD, false);
+            commands.write(first.site);
+            commands.attach(first, sites.all.get(1), SHARD);
+            if (sites.world.oneIn(3)) {
+                commands.attach(first, sites.all.get(2), SHARD);
             }
             for (int step = 0; step < STEPS; step++) {
                 step();
@@ -144,12 +202,16 @@ final class SiteSimulation {
     private void step() {
         sites.running().forEach(commands::write);
         sites.drift();
-        for (int attempt = 0; attempt < 10; attempt++) {
-            ModelSite site = pick(sites.running());
-            ModelSite other = pick(sites.all.stream().filter(any -> any != site).toList());
+        List<ModelReplica> shards = sites.replicas().stream()
+                .filter(replica -> !replica.site.isForeign)
+                .toList();
+        for (int attempt = 0; attempt < 10 && !shards.isEmpty(); attempt++) {
+            ModelReplica shard = pick(shards);
+            ModelSite other =
+                    pick(sites.all.stream().filter(any -> any != shard.site).toList());
             Action action = pick(actions);
-            if (attempt(action.name() + " " + site + " " + other, () -> action.effect()
-                    .test(site, other))) {
+            if (attempt(action.name() + " " + shard + " " + other, () -> action.effect()
+                    .test(shard, other))) {
                 outcomes.add(action.name());
                 return;
             }
@@ -162,6 +224,11 @@ final class SiteSimulation {
         boolean done = command.getAsBoolean();
         rules.checkNothingDeleted();
         rules.checkNoWrongFence();
+        rules.checkLeases();
+        if (done) {
+            sites.replicas()
+                    .forEach(replica -> outcomes.add(replica.neighbors().state().name()));
+        }
         if (!done && sites.trace.size() == lines + 1) {
             sites.trace.remove(lines);
         }
@@ -171,6 +238,7 @@ final class SiteSimulation {
     private void heal() {
         sites.trace.add("all links and all remaining sites are back");
         sites.all.forEach(site -> site.cutOffFrom.clear());
+        sites.arbiter.cutOff.clear();
         sites.all.forEach(this::start);
         nextSteps.clear();
         for (int step = 0; takeAdvisedStep(); step++) {
@@ -178,26 +246,29 @@ final class SiteSimulation {
         }
     }
 
-    /** Takes the next step of one finding, and returns false if there is no finding. A step that gives up data waits for the others. */
+    /** Takes steps until one is a command, and returns false if there is no finding. A step that gives up data waits for the others. */
     private boolean takeAdvisedStep() {
         sites.settle();
         List<Finding> findings = sites.findings();
-        rules.checkNoCopyIsARival();
+        rules.checkSettled();
         nextSteps.keySet().retainAll(findings);
-        Optional<Finding> first = findings.stream()
-                .min(Comparator.comparing((Finding finding) -> nextSteps.getOrDefault(finding, 0)
-                                / finding.actions().size())
-                        .thenComparing(finding -> nextStepOf(finding).givesUpData()));
-        first.ifPresent(finding -> {
+        for (int skipped = 0; skipped < MOST_ADVISED_STEPS && !findings.isEmpty(); skipped++) {
+            Finding finding = Collections.min(
+                    findings,
+                    Comparator.comparing((Finding it) ->
+                                    nextSteps.getOrDefault(it, 0) / it.actions().size())
+                            .thenComparing(it -> nextStepOf(it).givesUpData()));
             NextAction action = nextStepOf(finding);
             nextSteps.merge(finding, 1, Integer::sum);
-            String words = String.join(" ", action.command());
-            if (attempt(finding.site() + " " + finding.subject() + ": " + words, () -> carryOut(finding, action))) {
-                outcomes.add("advised "
-                        + String.join(" ", action.command().stream().limit(2).toList()));
+            if (action.kind() == NextAction.Kind.COMMAND) {
+                String words = String.join(" ", action.command());
+                if (attempt(finding.site() + " " + finding.subject() + ": " + words, () -> carryOut(finding, action))) {
+                    outcomes.add("advised " + String.join(" ", action.command().subList(0, 2)));
+                }
+                break;
             }
-        });
-        return first.isPresent();
+        }
+        return !findings.isEmpty();
     }
 
     private NextAction nextStepOf(Finding finding) {
@@ -208,9 +279,7 @@ final class SiteSimulation {
     /** Reads the command and its warning from the text that the status prints. */
     private boolean carryOut(Finding finding, NextAction action) {
         ModelSite site = finding.site();
-        if (action.kind() != NextAction.Kind.COMMAND) {
-            return finding.subject().equals(ClusterFinding.Code.TWO_SIDES.toString()) && giveUp(site);
-        }
+
         List<String> printed = FindingsText.lines(
                 List.of(new ClusterFinding(ClusterFinding.Code.UNKNOWN, "", "", finding.subject(), List.of(action))),
                 Advice.UNADDRESSED);
@@ -220,44 +289,68 @@ final class SiteSimulation {
                 .flatMap(line -> Stream.of(line.split(" ")).skip(1))
                 .toList();
         boolean givesUpData = printed.stream().anyMatch(line -> line.contains("MAY GIVE UP DATA"));
-        boolean done = carryOut(site, words);
+        Optional<ModelReplica> shard = site.all().stream()
+                .filter(replica -> replica.id.value().equals(words.get(2)))
+                .findAny();
+        boolean done = carryOut(site, shard, words);
         if (givesUpData) {
             rules.acceptDestruction();
         }
         if (givesUpData && done && List.of("drop", "detach").contains(words.get(1))) {
-            sites.all.stream()
-                    .filter(other -> other.isStandby() && !sites.shipsTo(site, other))
-                    .forEach(other -> rules.giveUpWhatOnlyItHas(other, site));
+            sites.replicas().stream()
+                    .filter(other -> other.isStandby()
+                            && shard.orElseThrow().slotTo(other).isEmpty())
+                    .forEach(other -> rules.giveUpWhatOnlyItHas(other, shard.orElseThrow()));
         }
         return done;
     }
 
-    private boolean carryOut(ModelSite site, List<String> words) {
+    private boolean carryOut(ModelSite site, Optional<ModelReplica> shard, List<String> words) {
         String last = words.get(words.size() - 1);
         return switch (words.get(0) + " " + words.get(1)) {
-            case "standby promote" -> commands.promote(site);
+            case "standby promote" -> promoteOrRemove(shard.orElseThrow());
             case "standby rejoin" ->
-                commands.rejoin(site, words.contains("--set-aside"), words.contains("--drop-files"), () -> {});
-            case "standby attach" ->
-                words.contains("{primary}")
-                        ? sites.running().stream().anyMatch(other -> commands.attach(other, site))
-                        : commands.attach(site, sites.at(ShipTarget.parse(words.get(3))), last);
-            case "standby detach", "slots drop" -> commands.detach(site, last);
+                new SiteRejoin(shard.orElseThrow(), () -> {})
+                        .run(words.contains("--set-aside"), words.contains("--drop-files"));
+            case "standby attach" -> attach(shard.orElseThrow(), words);
+            case "standby detach", "slots drop" -> commands.detach(shard.orElseThrow(), last);
             case "standby arbiter" ->
-                site.shard().orElseThrow().changeGuard(ShardGuard.ABSENT).isEmpty();
-            case "standby demote" -> giveUp(site);
-            case "shards remove" -> commands.remove(site);
+                sites.arbiter.remove(site.find(new ShardId(words.get(3))).orElseThrow(), words.contains("--force"));
+            case "standby demote" -> giveUp(last.equals("{outdated}") ? site : sites.at(last));
+            case "shards remove" -> commands.remove(shard.orElseThrow());
             case "losses acknowledge" -> site.losses.removeIf(loss -> loss.id().equals(last));
             default -> throw new AssertionError("the operator does not know " + words);
         };
     }
 
+    /** The advice is for the loss of a primary. An operator who sees one in the same cluster keeps the standby's data, and removes it. */
+    private boolean promoteOrRemove(ModelReplica standby) {
+        if (!SiteCommands.hasPrimaryBeside(standby)) {
+            return commands.promote(standby);
+        }
+        standby.site.kept.addAll(standby.shard().rows);
+        return commands.remove(standby);
+    }
+
+    private boolean attach(ModelReplica named, List<String> words) {
+        if (words.contains("{primary}")) {
+            return sites.replicas().stream()
+                    .anyMatch(other -> !other.isCopy
+                            && other.range == named.range
+                            && commands.attach(other, named.site, named.id));
+        }
+        ModelSite site = words.get(3).equals("{standby}") ? named.site : sites.at(words.get(3));
+        ShardId name = new ShardId(words.get(words.indexOf("--as") + 1));
+        return words.contains("--name")
+                ? commands.attach(named, site, name, words.get(words.indexOf("--name") + 1))
+                : commands.attach(named, site, name);
+    }
+
     /** The finding leaves it to the operator which side is outdated. */
     private boolean giveUp(ModelSite site) {
-        site.shards().forEach(shard -> site.kept.addAll(shard.rows));
+        site.all().forEach(replica -> site.kept.addAll(replica.shard().rows));
         rules.standbys.clear();
-        commands.remove(site);
-        site.shards().forEach(half -> half.state = ShardInfo.State.REMOVED);
+        site.all().forEach(commands::remove);
         return true;
     }
 }

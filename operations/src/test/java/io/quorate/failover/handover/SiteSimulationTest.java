@@ -2,8 +2,10 @@ package io.quorate.failover.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.lineage.core.SideState;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Runs the real lineage, findings, gate for deletion, split and switchover of three sites over model shards. */
@@ -22,7 +24,14 @@ class SiteSimulationTest {
             assertThat(outcomes)
                     .contains("drill", "split", "switch over", "restore", "recover", "lose", "promote itself")
                     .contains("rejoin beside a promotion", "advised standby rejoin", "advised standby promote")
-                    .contains("advised standby attach", "advised standby detach", "advised losses acknowledge");
+                    .contains("advised standby attach", "advised standby detach", "advised losses acknowledge")
+                    .contains(
+                            "set an arbiter",
+                            "attach a second standby",
+                            "attach a standby beside",
+                            "come back empty",
+                            "advised standby arbiter")
+                    .containsAll(Stream.of(SideState.values()).map(Enum::name).toList());
         }
     }
 }

@@ -20,9 +20,14 @@ class PlantedSiteBugsTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
-            statemachine.lineage.Declarations # hasFiles ? 1 : 0 # 0 # NO_SILENT_LOSS
-            statemachine.lineage.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
-            statemachine.lineage.FamilyMember # withRecovery(family, nowMillis), isHeld # family, isHeld # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.Declarations # new Fact.StripedFiles(hasFiles) # new Fact.StripedFiles(false) # NO_SILENT_LOSS
+            statemachine.lineage.core.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.FamilyMember # withPresence(withRecovery(family, nowMillis), # withPresence(family, # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.Neighbors # .or(this::inheritedFence) # .or(Optional::empty) # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.Claims # return split.promotion().map(history -> new Claim(stored, history, stored.stamp())); # return Optional.of(new Claim(stored, stored.history(), 1L << 52)); # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.Neighbors # return SideState.UNLEASED; # ; # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.SideState # RESERVE(Right.NONE # RESERVE(Right.PROMOTE_ITSELF # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.LocalLog # answer.namesake() # false # HEALTHY_MEANS_HEALTHY
             statemachine.lineage.FamilyFindings # declared.unfedStandbys(receivers).stream() # Stream.<Link>empty() # HEALTHY_MEANS_HEALTHY
             failover.rejoin.RemovalGate # former.banPromotion(); # ; # LAST_COPY_IS_KEPT
             failover.rejoin.RemovalGate # if (answer.get().proven()) # if (true) # LAST_COPY_IS_KEPT

@@ -3,8 +3,17 @@ package io.quorate.statemachine.lineage;
 import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.lineage.Family.Link;
-import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.statemachine.lineage.core.ArbiterLoss;
+import io.quorate.statemachine.lineage.core.Declarations;
+import io.quorate.statemachine.lineage.core.Endings;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.Family.Link;
+import io.quorate.statemachine.lineage.core.FamilyMember;
+import io.quorate.statemachine.lineage.core.Neighbors;
+import io.quorate.statemachine.lineage.core.Partner;
+import io.quorate.statemachine.lineage.core.Receiver;
+import io.quorate.statemachine.lineage.core.Side;
+import io.quorate.statemachine.lineage.core.SideState;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,58 +21,80 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The findings that follow from a shard's family. Pure. */
-record FamilyFindings(FamilyMember member, Family family) {
+public record FamilyFindings(FamilyMember member, Family family) {
     private String shard() {
         return member.descriptor().shard().value();
     }
 
+    /** Returns what a state advises. The advice for former primaries and silent standbys travels as a lapse of protection. */
+    Optional<ClusterFinding> ofState(SideState state) {
+        return switch (state.advice()) {
+            case REMOVE_OR_PROMOTE -> Optional.of(ofRestore());
+            case ATTACH_OR_REMOVE, SAVE_AND_REMOVE -> member.idleLink(family).map(this::ofIdleStandby);
+            case REACH_STANDBY ->
+                new ArbiterLoss(member, family).unconfirmedStandby().map(this::ofMissingLease);
+            default ->
+                new ArbiterLoss(member, family).exists() && state.takesWrites()
+                        ? Optional.of(ofLostArbiter())
+                        : Optional.empty();
+        };
+    }
+
     /** A promotion would fence a successor that takes the writes, so it is the next step only if none is known. */
-    Optional<ClusterFinding> ofRestore() {
-        if (!member.isHeld(family)) {
-            return Optional.empty();
-        }
+    private ClusterFinding ofRestore() {
         String why = member.restoreObstacle(family).orElse("its standby did not answer then");
         ClusterFinding held = new ClusterFinding(Code.RESTORE_FENCED, "", shard(), stateHeld(why));
-        return Optional.of(
-                member.successor(family).isEmpty()
-                        ? held
-                        : held.withActions(
-                                List.of(
-                                        NextAction.giveUp("shards", "remove", shard())
-                                                .explained("If the other side takes writes, remove this one."),
-                                        NextAction.inspect(
-                                                "If that side is gone, or this one is to replace it, run 'quorate standby promote' instead."))));
+        return member.successor(family).isEmpty()
+                ? held
+                : held.withActions(
+                        List.of(
+                                NextAction.giveUp("shards", "remove", shard())
+                                        .explained("If the other side takes writes, remove this one."),
+                                NextAction.inspect(
+                                        "If that side is gone, or this one is to replace it, run 'quorate standby promote' instead.")));
     }
 
     /** Such a standby hears no primary and waits for none, so nothing else tells that it protects nothing. */
-    Optional<ClusterFinding> ofIdleStandby() {
-        return family.linkOf(member.side())
-                .filter(link -> member.standby() && link.stage() == Family.Stage.IDLE)
-                .filter(link -> !member.isHeld(family) && !family.wasPromotedSince(link))
-                .map(link -> new ClusterFinding(
-                        Code.STANDBY_IDLE,
-                        "",
-                        shard(),
-                        "shard " + shard() + " is a standby that receives nothing, because its primary, "
-                                + link.attachment().primary()
-                                + ", was removed or replaced; it may have writes that the successor lacks"));
+    private ClusterFinding ofIdleStandby(Link link) {
+        String cause = ArbiterLoss.concerns(family, link)
+                ? ", was recovered without its arbiter; it may have writes that the primary lacks"
+                : ", was removed or replaced; it may have writes that the successor lacks";
+        return new ClusterFinding(
+                Code.STANDBY_IDLE,
+                "",
+                shard(),
+                "shard " + shard() + " is a standby that receives nothing, because its primary, "
+                        + link.attachment().primary() + cause);
     }
 
-    /** The entry that set the arbiter was among those that the recovery lost. */
-    Optional<ClusterFinding> ofLostArbiter() {
-        return new Declarations(member, family)
-                .standbyOfLostArbiter()
-                .map(
-                        link -> new ClusterFinding(
-                                Code.ARBITER_PROBLEM,
-                                "",
-                                shard(),
-                                "shard " + shard()
-                                        + " has lost its arbiter in a recovery and takes writes without a lease, although the arbiter may promote "
-                                        + link.standby(),
-                                List.of(
-                                        NextAction.inspect(
-                                                "Save what that standby has, remove it, and set up a standby and the arbiter again."))));
+    private ClusterFinding ofMissingLease(Link link) {
+        return new ClusterFinding(
+                Code.ARBITER_PROBLEM,
+                "",
+                shard(),
+                "shard " + shard()
+                        + " has lost its arbiter in a recovery and takes no writes, because the arbiter may promote "
+                        + link.standby() + " at "
+                        + String.join(",", link.attachment().addresses()),
+                List.of(
+                        NextAction.WAIT,
+                        NextAction.inspect(
+                                "Let the two clusters reach each other. The standby then stands down, unless it was promoted."),
+                        NextAction.giveUp("standby", "arbiter", "remove", shard(), "--force")
+                                .explained("If that standby is lost, continue without it, and keep it off.")));
+    }
+
+    private ClusterFinding ofLostArbiter() {
+        return new ClusterFinding(
+                Code.ARBITER_PROBLEM,
+                "",
+                shard(),
+                "shard " + shard() + " has lost its arbiter in a recovery, so no standby is promoted automatically",
+                List.of(
+                        NextAction.inspect(
+                                "Save what its standby has, attach a standby again, and run 'quorate standby arbiter set'."),
+                        NextAction.run("standby", "arbiter", "remove", shard())
+                                .explained("If the shard needs no arbiter, say so.")));
     }
 
     private String stateHeld(String why) {
@@ -77,14 +108,16 @@ record FamilyFindings(FamilyMember member, Family family) {
     }
 
     /** Reports another side that takes writes, as this one or its halves do. */
-    static ClusterFinding ofWritableSide(Family family, Side own, Side other, String address) {
+    static ClusterFinding ofWritableSide(Family family, Side own, Partner rival) {
+        Side other = rival.side();
+        Endings endings = new Endings(family);
         String cause;
         String outdated = own.shard().value();
-        if (family.sites().stream().map(Family.Site::side).anyMatch(family::isSplit)) {
-            cause = "nothing fences the halves of a split";
+        if (family.sites().stream().map(Family.Site::side).anyMatch(endings::isSplit)) {
+            cause = "one of the two was split, and no promotion decides between them";
             outdated = "{shard}";
-        } else if (family.isReplaced(own) || family.isReplaced(other)) {
-            cause = "nothing fences a standby that was promoted in its primary's own cluster";
+        } else if (endings.isReplaced(own) || endings.isReplaced(other)) {
+            cause = "a standby was promoted in its primary's own cluster, and no promotion decides between the two";
             outdated = "{shard}";
         } else if (family.areSeparate(family.historyOf(own), family.historyOf(other))) {
             cause = "a standby of a copy was promoted before it had caught up";
@@ -95,15 +128,39 @@ record FamilyFindings(FamilyMember member, Family family) {
                 Code.TWO_SIDES,
                 "",
                 own.shard().value(),
-                other + " at " + address + " also takes writes, because " + cause,
+                other + " at " + rival.address() + " also takes writes, because " + cause,
                 List.of(
                         NextAction.inspect("Decide which side is outdated. Each may have writes that the other lacks."),
                         NextAction.run("standby", "demote", outdated, "--server", "{outdated}")
                                 .explained("Stop the writes of the outdated shard, or of each of its halves.")));
     }
 
+    /** Reports a shard of a foreign cluster. It is never stopped from here, because it may be unrelated. */
+    static ClusterFinding ofNamesake(ShardId own, Partner foreign) {
+        String name = foreign.side().shard().value();
+        return new ClusterFinding(
+                Code.TWO_SIDES,
+                "",
+                own.value(),
+                foreign.side() + " at " + foreign.address()
+                        + " also takes writes, under the name and at the address of a lost side of shard " + own
+                        + ", but without its data",
+                List.of(
+                        NextAction.inspect(
+                                "Find out whether clients still write there. A site that comes back empty creates the shards of its 'bootstrap' list again."),
+                        NextAction.run("standby", "demote", name, "--server", foreign.address())
+                                .explained("Stop its writes. Save what it has, and then remove it."),
+                        NextAction.run(
+                                        "standby",
+                                        "detach",
+                                        own.value(),
+                                        "--name",
+                                        Declarations.slotNameOf(foreign.side()))
+                                .explained("If that shard is unrelated, end this finding instead.")));
+    }
+
     /** @param receivers where this primary's slots ship to */
-    List<ClusterFinding> ofStandbys(List<ShipTarget> receivers) {
+    List<ClusterFinding> ofStandbys(List<Receiver> receivers) {
         Declarations declared = new Declarations(member, family);
         return Stream.concat(
                         declared.unfedStandbys(receivers).stream()
@@ -113,20 +170,18 @@ record FamilyFindings(FamilyMember member, Family family) {
     }
 
     /** Reports the standbys that a primary's predecessors in its own cluster have left behind. A split shard does that until its removal. */
-    static List<ClusterFinding> ofPredecessors(Neighbors neighbors, List<ShipTarget> receivers) {
+    public static List<ClusterFinding> ofPredecessors(Neighbors neighbors, List<Receiver> receivers) {
         FamilyMember member = neighbors.member();
         List<ClusterFinding> findings = new ArrayList<>();
         for (ShardId shard : neighbors.predecessors()) {
             Family family = neighbors.families().get(shard);
             Side side = new Side(member.side().cluster(), shard);
-            if (family.isSplit(side)
-                    && family.presenceOf(side)
-                            .filter(Family.Presence::isRemoved)
-                            .isEmpty()) {
+            Endings endings = new Endings(family);
+            if (endings.isSplit(side) && !family.isRemoved(side)) {
                 continue;
             }
-            boolean split = family.predecessorOf(member.history())
-                    .filter(family::isSplit)
+            boolean split = endings.predecessorOf(member.history())
+                    .filter(endings::isSplit)
                     .isPresent();
             new Declarations(member, family)
                     .unfedStandbys(receivers).stream()

@@ -1,89 +1,86 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.service.ShipService;
+import io.quorate.statemachine.lineage.core.Endings;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.Family.Attachment;
+import io.quorate.statemachine.lineage.core.Family.Link;
+import io.quorate.statemachine.lineage.core.Family.Promotion;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.FamilyMember;
+import io.quorate.statemachine.lineage.core.FamilyNote;
+import io.quorate.statemachine.lineage.core.LineageAction;
+import io.quorate.statemachine.lineage.core.LineageEvent;
+import io.quorate.statemachine.lineage.core.LineageStep;
+import io.quorate.statemachine.lineage.core.Receiver;
+import io.quorate.statemachine.lineage.core.ShardRole;
+import io.quorate.statemachine.lineage.core.ShardView;
+import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.statemachine.ship.NoteLink;
-import io.quorate.statemachine.ship.ShipTarget;
-import io.quorate.statemachine.ship.StandbyShippers;
-import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.log.RejectReason;
-import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
-import io.quorate.wal.ship.ShipAnswer;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /** Writes and answers the notes that travel with shipped logs. Thread-safe; calls block while they write the disk. */
-public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Introductions {
-    /** The most logs of one name, and the most sides of one log, of which another cluster can tell this one. */
-    private static final int MAX_ITEMS = 1024;
+public final class FamilyNotes {
+    private static final long OBEY_MILLIS = 2000;
 
-    private static final long OBEY_SECONDS = 2;
-
-    private final ClusterId cluster;
+    private final LineageRunner runner;
     private final LineageStore store;
-    private final LocalFamilies local;
+    private final LineagePort port;
 
-    FamilyNotes(ClusterId cluster, LineageStore store, LocalFamilies local) {
-        this.cluster = cluster;
-        this.store = store;
-        this.local = local;
+    FamilyNotes(LineageRunner runner) {
+        this.runner = runner;
+        this.store = runner.store;
+        this.port = runner.port;
     }
 
-    @Override
+    /**
+     * Tells a standby of its attachment, before it takes any entry. Returns a check of whether that must be repeated.
+     *
+     * @param awaited whether writes wait for the standby
+     */
     public BooleanSupplier introduce(
-            HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
-        FamilyMember member = LocalFamilies.memberOf(primary);
+            ShardView primary, String slot, Receiver standby, boolean awaited, LineagePort.Connection link) {
+        FamilyMember member = primary.member();
         FamilyKey key = member.key().orElseThrow();
-        boolean awaited = primary.slots().stream()
-                .anyMatch(status ->
-                        status.slot().name().equals(slot) && status.slot().awaited());
-        Family.Attachment attachment =
-                new Family.Attachment(member.side(), member.generation(), slot, target.addresses(), awaited);
-        FamilyNote note = new FamilyNote(
-                member.side(),
-                key.root(),
-                LocalFamilies.declared(local.recorded(store.get(key), key, member), primary),
-                Optional.of(attachment));
-        Optional<FamilyNote.Answer> answer = PartnerCalls.answerIn(ask.apply(LineageStore.print(note)));
-        answer.ifPresent(it -> store.update(key, known -> it.family()));
-        store.flush();
-        Optional<Side> attached = answer.map(
-                        it -> new Side(it.cluster(), target.shard().orElse(key.shard())))
-                .filter(side -> !isDropped(key, side));
+        Attachment attachment = new Attachment(member.side(), member.generation(), slot, standby.addresses(), awaited);
+        Optional<FamilyNote.Answer> answer = link.ask(
+                        standby.shard(), runner.log(key.root()).introduction(primary, attachment, port.now()))
+                .answer();
+        answer.ifPresent(it -> runner.run(key.root(), new LineageEvent.Introduced(key.shard(), it.family())));
+        port.flush();
+        Optional<Side> attached =
+                answer.map(it -> new Side(it.cluster(), standby.shard())).filter(side -> !isDropped(key, side));
         return () -> attached.filter(side -> isDropped(key, side)).isPresent();
     }
 
     private boolean isDropped(FamilyKey key, Side standby) {
-        return store.get(key).linkOf(standby).filter(Family.Link::isDropped).isPresent();
+        return store.get(key).linkOf(standby).filter(Link::isDropped).isPresent();
     }
 
     /**
-     * The question tells the receiver nothing. One that refuses it keeps no lineage, so its history decides. Nor is there a family within one
-     * cluster, where a receiver is a copy if it left this log before its slot's position. Any other replaces this shard, which is recorded for
-     * the standbys in other clusters.
+     * Returns true if a promoted receiver must not fence its sender by its history alone.
+     *
+     * <p>The question tells the receiver nothing. One that refuses it keeps no lineage, so its history decides. Nor is there a family within
+     * one cluster, where a receiver is a copy if it left this log before its slot's position, unless it has recorded its succession. Any other replaces this shard, which is
+     * recorded for the standbys in other clusters.
      */
-    @Override
     public boolean mayBeCopy(
-            HostedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
-        FamilyMember member = LocalFamilies.memberOf(primary);
+            ShardView primary, LogHistory receiver, Lsn slotPosition, Function<FamilyNote, LineagePort.Reply> ask) {
+        FamilyMember member = primary.member();
         FamilyKey key = member.key().orElseThrow();
-        NoteLink.Reply reply = ask.apply(
-                LineageStore.print(new FamilyNote(member.side(), key.root(), Family.EMPTY, Optional.empty())));
-        Optional<FamilyNote.Answer> answer = PartnerCalls.answerIn(reply);
-        if (answer.filter(it -> it.cluster().equals(cluster)).isPresent()) {
-            boolean copy = member.history().branchPoint(receiver).compareTo(slotPosition) < 0;
-            if (!copy && store.has(key)) {
-                store.update(key, family -> new Declarations(member, family)
-                        .replacedBy(receiver, System.currentTimeMillis()));
-                store.flush();
+        LineagePort.Reply reply = ask.apply(new FamilyNote(member.side(), key.root(), Family.EMPTY, Optional.empty()));
+        Optional<FamilyNote.Answer> answer = reply.answer();
+        if (answer.filter(it -> it.cluster().equals(port.cluster())).isPresent()) {
+            boolean copy = member.history().branchPoint(receiver).compareTo(slotPosition) < 0
+                    && !new Endings(store.get(key)).isSuccessorOf(member.side(), receiver);
+            if (!copy) {
+                runner.run(key.root(), new LineageEvent.ReplacedLocally(primary, receiver));
+                port.flush();
             }
             return copy;
         }
@@ -94,97 +91,48 @@ public final class FamilyNotes implements ShipService.Notes, StandbyShippers.Int
                         .orElse(reply.outcome() == NoteLink.Outcome.UNREACHABLE));
     }
 
-    @Override
-    public ShipAnswer answer(ShardId shard, String json) {
-        FamilyNote note;
-        try {
-            note = LineageStore.parse(json, FamilyNote.class);
-            note.family().links().forEach(link -> check(link.attachment()));
-            note.attachment().ifPresent(FamilyNotes::check);
-        } catch (AdminException | IllegalArgumentException e) {
-            return ShipAnswer.refused(RejectReason.INVALID, "malformed note of lineage: " + e.getMessage());
+    /** Acts on a note, and answers it once the family is on the disk. */
+    public LineagePort.Reply answer(ShardId shard, FamilyNote note) {
+        // Within a cluster, several standbys of one shard are promoted on purpose, as in a split.
+        if (note.from().cluster().equals(port.cluster())) {
+            return answered(new FamilyNote.Answer(port.cluster(), ShardRole.NONE, Family.EMPTY, false, false, false));
         }
         FamilyKey key = new FamilyKey(shard, note.root());
-        // Within a cluster, several standbys of one shard are promoted on purpose, as in a split.
-        if (note.from().cluster().equals(cluster)) {
-            return answer(new FamilyNote.Answer(cluster, ShardRole.NONE, Family.EMPTY, false, false));
+        if (!store.has(key)
+                && store.keys().stream()
+                                .filter(other -> other.shard().equals(shard))
+                                .count()
+                        >= LineageStep.MAX_RECORDS) {
+            return new LineagePort.Reply(NoteLink.Outcome.REFUSED, Optional.empty(), LineageStep.describeLimit(shard));
         }
-        Optional<FamilyMember> standby = local.replica(shard)
-                .map(LocalFamilies::memberOf)
-                .filter(member ->
-                        member.standby() && member.key().map(key::equals).orElse(true));
-        Optional<String> objection = objection(key, note, standby.isPresent());
-        if (objection.isPresent()) {
-            return ShipAnswer.refused(RejectReason.INVALID, objection.get());
+        List<LineageAction> actions = runner.step(key.root(), new LineageEvent.NoteArrived(shard, note));
+        if (!actions.isEmpty() && actions.get(0) instanceof LineageAction.RefuseNote refusal) {
+            return new LineagePort.Reply(NoteLink.Outcome.REFUSED, Optional.empty(), refusal.reason());
         }
-        store.update(key, known -> note.family());
-        note.attachment()
-                .ifPresent(attachment -> store.update(
-                        key,
-                        known -> local.withSite(
-                                standby.orElseThrow().attach(known, attachment, System.currentTimeMillis()), key)));
-        if (store.has(key)) {
-            local.record(key);
-            local.obey(key)
-                    .copy()
-                    .completeOnTimeout(null, OBEY_SECONDS, TimeUnit.SECONDS)
-                    .join();
+        LineageRunner.await(runner.carryOut(key.root(), actions), OBEY_MILLIS);
+        if (!actions.isEmpty() && note.attachment().isPresent()) {
+            // The standby may have had to stand down before it could be attached again.
+            runner.step(key.root(), new LineageEvent.NoteArrived(shard, note));
         }
-        return store.flush() || note.attachment().isPresent()
-                ? answer(new FamilyNote.Answer(
-                        cluster, local.roleOf(key), store.get(key), local.servesHeirOf(key), local.seesHalfOf(key)))
-                : ShipAnswer.refused(
-                        RejectReason.UNAVAILABLE,
-                        "the node is stopping, or cannot write its file " + LineageStore.FILE);
+        return port.flush() || note.attachment().isPresent()
+                ? answered(runner.log(key.root()).answerTo(note, shard))
+                : new LineagePort.Reply(
+                        NoteLink.Outcome.UNREACHABLE,
+                        Optional.empty(),
+                        "the node is stopping, or cannot write its file " + LineageFile.FILE);
     }
 
-    private static void check(Family.Attachment attachment) {
-        new ShipTarget(attachment.addresses(), Optional.empty(), Compression.NONE);
+    private static LineagePort.Reply answered(FamilyNote.Answer answer) {
+        return new LineagePort.Reply(NoteLink.Outcome.ANSWERED, Optional.of(answer), "");
     }
 
-    /**
-     * The sender's role on this shard was checked. A note also makes a node call the sides that it names, with the node's own rights, so a
-     * shard of another name is believed only if it ships here or is known already.
-     */
-    private Optional<String> objection(FamilyKey key, FamilyNote note, boolean isStandby) {
-        Family known = store.get(key);
-        if (note.attachment().isPresent()
-                ? !isStandby
-                : !note.from().shard().equals(key.shard())
-                        && known.siteOf(note.from()).isEmpty()) {
-            return Optional.of("shard " + key.shard() + " shares no log with " + note.from());
-        }
-        Family merged = known.merge(note.family());
-        long logs = store.has(key)
-                ? 0
-                : store.keys().stream()
-                        .filter(other -> other.shard().equals(key.shard()))
-                        .count();
-        boolean tooLarge = logs >= MAX_ITEMS
-                || Stream.<List<?>>of(
-                                merged.sites(),
-                                merged.presences(),
-                                merged.links(),
-                                merged.promotions(),
-                                merged.copies(),
-                                merged.declarations())
-                        .anyMatch(items -> items.size() > MAX_ITEMS);
-        return tooLarge
-                ? Optional.of("the lineage of shard " + key.shard() + " is at its limit of " + MAX_ITEMS + " records")
-                : Optional.empty();
-    }
-
-    private static ShipAnswer answer(FamilyNote.Answer answer) {
-        return NoteLink.answer(LineageStore.print(answer));
-    }
-
-    @Override
-    public LogHistory lastPromotion(ShardId shard) {
+    /** Returns the newest promoted history under a name, which fences a primary of a release without lineage. */
+    LogHistory lastPromotion(ShardId shard) {
         return store.keys().stream()
                 .filter(key -> key.shard().equals(shard))
                 .flatMap(key -> store.get(key).promotionsAround(LogHistory.of(key.root())).stream())
-                .max(Family.Promotion.ORDER)
-                .map(Family.Promotion::history)
+                .max(Promotion.ORDER)
+                .map(Promotion::history)
                 .orElse(LogHistory.NONE);
     }
 }

@@ -1,48 +1,54 @@
 package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.LineageEvent;
+import io.quorate.statemachine.lineage.core.ScheduleInheritance;
+import io.quorate.statemachine.lineage.core.ScheduleInheritance.Schedule;
+import io.quorate.statemachine.lineage.core.Side;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Tells the other sides of all families about this cluster's backup schedule, and this cluster about theirs. Thread-safe; never blocks. */
+/** Tells the other sides of all families about this cluster's backup schedule, and this cluster about theirs. Thread-safe. */
 public final class FamilySchedules {
-    /** A backup schedule as a cluster has declared it. The values of another cluster are not checked. */
-    public record Schedule(String place, long everyMillis, long keep) {}
-
+    private final LineageRunner runner;
     private final LineageStore store;
-    private final LocalFamilies local;
 
-    FamilySchedules(LineageStore store, LocalFamilies local) {
-        this.store = store;
-        this.local = local;
+    FamilySchedules(LineageRunner runner) {
+        this.runner = runner;
+        this.store = runner.store;
     }
 
-    private ScheduleInheritance of(FamilyKey key, Family family) {
-        return new ScheduleInheritance(local.sideOf(key), family);
+    private ScheduleInheritance of(FamilyKey key) {
+        return new ScheduleInheritance(new Side(runner.port.cluster(), key.shard()), store.get(key));
     }
 
     /** Declares the schedule that this cluster has, or should have. Only the metadata leader may call it. */
     public void declare(Optional<Schedule> schedule) {
-        store.keys()
-                .forEach(key ->
-                        store.update(key, family -> of(key, family).declaring(schedule, System.currentTimeMillis())));
+        runner.runAll(new LineageEvent.ScheduleSet(schedule));
+    }
+
+    /** Tells the other sides now, if they can be reached, so that a promotion right after a command knows what it did. Blocking. */
+    public void announce() {
+        runner.port.flush();
+        LineageRunner.await(runner.runAll(LineageEvent.Tick.CALL_ALL), LineageRunner.WAIT_MILLIS);
     }
 
     /** Passes on each schedule that a promotion has left behind, once. If the recorder throws, the next call tries again. */
     public void handOver(Consumer<Schedule> recorder) {
         for (FamilyKey key : store.keys()) {
-            ScheduleInheritance inheritance = of(key, store.get(key));
+            ScheduleInheritance inheritance = of(key);
             inheritance.leftBehind().ifPresent(schedule -> {
                 recorder.accept(schedule);
-                store.update(key, family -> inheritance.reported(System.currentTimeMillis()));
+                runner.run(key.root(), new LineageEvent.Reported(key.shard(), inheritance.reported()));
             });
         }
     }
 
     /** Returns what a promoted shard lacks, unless this cluster has a schedule or reports its absence already. */
     Optional<String> noteOn(FamilyKey key) {
-        return Optional.of(of(key, store.get(key)))
+        return Optional.of(of(key))
                 .filter(inheritance -> !inheritance.hasSchedule())
                 .flatMap(ScheduleInheritance::leftBehind)
                 .map(schedule -> "its former primary was backed up to " + schedule.place()

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.FamilyKey;
 import java.util.List;
 
 /** Families as they are stored, sent between the nodes of a cluster, and kept in backups. */

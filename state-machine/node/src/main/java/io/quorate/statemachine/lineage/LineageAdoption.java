@@ -1,35 +1,27 @@
 package io.quorate.statemachine.lineage;
 
-import static io.quorate.statemachine.lineage.LineageKeeper.WAIT_MILLIS;
-import static io.quorate.statemachine.lineage.LineageKeeper.await;
-
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.LineageEvent;
+import io.quorate.statemachine.lineage.core.Partner;
+import io.quorate.statemachine.lineage.core.ShardRole;
+import io.quorate.statemachine.lineage.core.ShardView;
+import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.topology.ClusterId;
-import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BinaryOperator;
 
-/** Decides whether the shards of a backup join their originals' families, or become independent copies. Thread-safe. */
+/** Decides whether restored shards join their originals' families, or become independent copies. Thread-safe. */
 public final class LineageAdoption {
     private static final long PROBE_MILLIS = 10_000;
 
-    private final ClusterId cluster;
-    private final LineageStore store;
-    private final LocalFamilies local;
-    private final PartnerCalls partners;
-    private final LineageSpread spread;
+    private final LineageRunner runner;
 
-    LineageAdoption(
-            ClusterId cluster, LineageStore store, LocalFamilies local, PartnerCalls partners, LineageSpread spread) {
-        this.cluster = cluster;
-        this.store = store;
-        this.local = local;
-        this.partners = partners;
-        this.spread = spread;
+    LineageAdoption(LineageRunner runner) {
+        this.runner = runner;
     }
 
     /**
@@ -38,33 +30,25 @@ public final class LineageAdoption {
      * @param origin the cluster that was backed up
      */
     public void adopt(ClusterId origin, List<SavedFamily> saved) {
-        List<PartnerCalls.Target> targets = new ArrayList<>();
-        for (SavedFamily item : origin.equals(cluster) ? List.<SavedFamily>of() : saved) {
-            Side side = new Side(origin, item.key().shard());
-            item.family().addressesOf(side).forEach(at -> targets.add(new PartnerCalls.Target(item.key(), side, at)));
-        }
-        Map<FamilyKey, ShardRole> roles = new ConcurrentHashMap<>();
-        BinaryOperator<ShardRole> higher = BinaryOperator.maxBy(Comparator.naturalOrder());
-        await(
-                partners.probe(targets, (target, answer) -> roles.merge(target.key(), answer.role(), higher)),
-                PROBE_MILLIS);
+        List<Partner> originals = saved.stream()
+                .filter(item -> !origin.equals(runner.port.cluster()))
+                .flatMap(item -> Partner.allOf(
+                        item.key(), item.family(), new Side(origin, item.key().shard())))
+                .toList();
+        Map<FamilyKey, ShardRole> roles = new HashMap<>();
+        runner.probe(originals, PROBE_MILLIS)
+                .forEach((partner, answer) ->
+                        roles.merge(partner.key(), answer.role(), BinaryOperator.maxBy(Comparator.naturalOrder())));
         for (SavedFamily item : saved) {
             ShardRole now = roles.get(item.key());
             FamilyKey key = item.key();
             if (now == null || now.compareTo(item.role()) < 0) {
-                store.update(
-                        key,
-                        known -> Declarations.withRestore(
-                                local.withSite(known.merge(item.family()), key),
-                                local.sideOf(key),
-                                new Side(origin, key.shard()),
-                                System.currentTimeMillis()));
+                runner.run(key.root(), new LineageEvent.Adopted(key.shard(), item.family(), origin));
             } else if (item.role() != ShardRole.NONE) {
-                local.markCopy(key);
+                runner.run(key.root(), new LineageEvent.Separated(key.shard()));
             }
         }
-        store.flush();
-        await(spread.exchange(false), WAIT_MILLIS);
+        runner.share();
     }
 
     /**
@@ -72,19 +56,18 @@ public final class LineageAdoption {
      *
      * @param original if present, the shard is a copy only if this cluster knows that one, and it takes writes
      */
-    public void separate(HostedShard replica, Optional<ClusterId> original) {
-        LocalFamilies.memberOf(replica)
+    public void separate(ShardView replica, Optional<ClusterId> original) {
+        replica.member()
                 .key()
                 .filter(key -> original.map(origin -> takesWrites(key, new Side(origin, key.shard())))
                         .orElse(true))
                 .ifPresent(key -> {
-                    local.markCopy(key);
-                    store.flush();
-                    await(spread.exchange(false), WAIT_MILLIS);
+                    runner.run(key.root(), new LineageEvent.Separated(key.shard()));
+                    runner.share();
                 });
     }
 
     private boolean takesWrites(FamilyKey key, Side side) {
-        return partners.anyAnswers(key, List.of(side), answer -> answer.role() == ShardRole.PRIMARY, WAIT_MILLIS);
+        return runner.anyAnswers(key, List.of(side), answer -> answer.role() == ShardRole.PRIMARY);
     }
 }

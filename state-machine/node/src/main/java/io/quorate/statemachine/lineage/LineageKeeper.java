@@ -1,225 +1,167 @@
 package io.quorate.statemachine.lineage;
 
-import io.quorate.statemachine.cluster.metadata.DeclaredVoters;
+import static io.quorate.statemachine.lineage.LineageRunner.WAIT_MILLIS;
+import static io.quorate.statemachine.lineage.LineageRunner.await;
+
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.concurrent.PeriodicWork;
-import io.quorate.statemachine.host.HostedShard;
-import io.quorate.statemachine.lineage.Family.Promotion;
-import io.quorate.statemachine.service.AdminException;
-import io.quorate.statemachine.shard.NodeExecutors;
-import io.quorate.statemachine.shard.lifecycle.ShardHost;
-import io.quorate.statemachine.ship.NoteLink;
-import io.quorate.statemachine.ship.ShipTarget;
-import io.quorate.topology.ClusterId;
-import io.quorate.topology.Peer;
+import io.quorate.statemachine.lineage.core.ArbiterLoss;
+import io.quorate.statemachine.lineage.core.Declarations;
+import io.quorate.statemachine.lineage.core.Family.Link;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.FamilyMember;
+import io.quorate.statemachine.lineage.core.FamilyNote;
+import io.quorate.statemachine.lineage.core.LineageEvent;
+import io.quorate.statemachine.lineage.core.LineageEvent.Tick;
+import io.quorate.statemachine.lineage.core.Neighbors;
+import io.quorate.statemachine.lineage.core.ShardView;
+import io.quorate.statemachine.lineage.core.Side;
+import io.quorate.statemachine.lineage.core.Successor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.engine.PeerTransport;
-import io.quorate.wal.engine.ThreadOwner.Stop;
-import io.quorate.wal.log.Lsn;
-import io.quorate.wal.log.Ordering;
-import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BiFunction;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Keeps the lineage of one serving node: records it, spreads it, and fences the primaries that have a successor. Thread-safe. */
-public final class LineageKeeper implements AutoCloseable {
-    private static final Logger log = LoggerFactory.getLogger(LineageKeeper.class);
-    private static final long TICK_MILLIS = 500;
+/** The lineage of one serving node, as its commands and its periodic work use it. Thread-safe. */
+public final class LineageKeeper {
+    /** What was decided for a replica, which holds while it and its families stay the same. */
+    private record Verdict(Neighbors neighbors, boolean hasPartners, Optional<String> refusal) {}
 
-    /** How long silent nodes delay a start or a command. The calls to them continue. */
-    static final long WAIT_MILLIS = 3000;
-
-    /** What was decided for a replica, which holds while its family and history stay the same. */
-    private record Verdict(Family family, LogHistory history, boolean hasPartners, Optional<String> refusal) {}
-
-    /**
-     * The shard that has replaced a former primary.
-     *
-     * @param target where its nodes are
-     * @param common the last entry of the former primary that it can have
-     * @param intact false if it was removed since, even if it was created again
-     * @param removed whether it was removed, and has not held the log since
-     * @param split whether it was split, so that its halves take the writes
-     */
-    public record Successor(Side side, ShipTarget target, Lsn common, boolean intact, boolean removed, boolean split) {}
-
-    private final ClusterId cluster;
-    private final ShardHost host;
     private final LineageStore store;
-    private final LocalFamilies local;
-    private final LineageSpread spread;
-    private final PartnerCalls partners;
-    private final FamilyNotes notes;
-    private final LineageReports reports;
-    private final ExecutorService threads;
+    private final LineagePort port;
+    private final LineageRunner runner;
     private final Map<ShardId, Verdict> verdicts = new ConcurrentHashMap<>();
 
-    /** The count of {@link NodeAuthority#awakenings} for which all partners have been asked. */
+    /** The count of {@link LineagePort#awakenings} for which all partners have been asked. */
     private final AtomicLong informedAt = new AtomicLong(-1);
 
     /** The count for which asking has begun. Only the ticks use it. */
     private long askedAt = -1;
 
-    private volatile Optional<Consumer<PossibleLoss>> losses = Optional.empty();
-
-    /** Reads the stored lineage, and fences the host's replicas by it. Call it before the host listens. */
-    public LineageKeeper(
-            ClusterId cluster, Peer self, Path directory, ShardHost host, Function<String, NoteLink> connect)
-            throws IOException {
-        this.cluster = cluster;
-        this.host = host;
-        this.store = new LineageStore(directory);
-        store.load();
-        this.threads = host.executors().threads().cachedPool(self.id().node() + "-lineage", Stop.INTERRUPT);
-        this.local = new LocalFamilies(cluster, self.address(), host, store);
-        this.partners = new PartnerCalls(cluster, store, connect, threads);
-        this.notes = new FamilyNotes(cluster, store, local);
-        this.reports = new LineageReports(store, local, partners);
-        PeerTransport transport = host.transportOf(LineageSpread.PROTOCOL);
-        this.spread = new LineageSpread(
-                store,
-                transport,
-                () -> host.addresses().peers().stream()
-                        .filter(peer -> !peer.id().equals(self.id()))
-                        .toList(),
-                host.executors().workers(),
-                this::refresh);
-        transport.serve(spread);
-        host.authority().restrict(this::refusal);
-    }
-
-    /**
-     * Begins the periodic work, which ends with the host.
-     *
-     * @param recorder makes a loss durable, or throws an {@link AdminException}
-     */
-    public void start(Consumer<PossibleLoss> recorder) {
-        losses = Optional.of(recorder);
-        tick();
-        NodeExecutors executors = host.executors();
-        PeriodicWork.handOff(
-                executors.scheduler(), executors.workers(), "the check of lineage", this::tick, TICK_MILLIS);
+    public LineageKeeper(LineageStore store, LineagePort port) {
+        this.store = store;
+        this.port = port;
+        this.runner = new LineageRunner(store, port);
     }
 
     public FamilyNotes notes() {
-        return notes;
+        return new FamilyNotes(runner);
     }
 
     public LineageAdoption adoption() {
-        return new LineageAdoption(cluster, store, local, partners, spread);
+        return new LineageAdoption(runner);
     }
 
     public FamilySchedules schedules() {
-        return new FamilySchedules(store, local);
+        return new FamilySchedules(runner);
     }
 
-    private void refresh() {
-        local.recordAll();
-        store.flush();
-    }
-
-    private synchronized void tick() {
-        if (threads.isShutdown()) {
-            return;
+    /** Records the state of this node's replicas. Blocking. */
+    void refresh() {
+        for (ShardView replica : port.guardedReplicas()) {
+            replica.member()
+                    .key()
+                    .filter(key -> !store.has(key))
+                    .ifPresent(key -> runner.run(key.root(), new LineageEvent.Seen(replica)));
         }
-        local.declareLosses();
+        runner.runAll(Tick.OBSERVE);
+        port.flush();
+    }
+
+    /** Does the periodic work; one thread at a time calls it. Blocking. */
+    public void tick() {
+        if (!store.isEmpty()) {
+            port.openLosses()
+                    .ifPresent(losses -> runner.runAll(new LineageEvent.LossesListed(losses.stream()
+                            .collect(Collectors.groupingBy(
+                                    PossibleLoss::shard,
+                                    Collectors.mapping(PossibleLoss::message, Collectors.toList()))))));
+        }
         refresh();
-        long awakenings = host.authority().awakenings();
+        long awakenings = port.awakenings();
         if (askedAt != awakenings) {
             askedAt = awakenings;
-            CompletableFuture.allOf(spread.exchange(true), partners.callNow(local.served()))
+            CompletableFuture.allOf(port.exchange(true), runner.runAll(Tick.CALL_ALL))
                     .completeOnTimeout(null, WAIT_MILLIS, TimeUnit.MILLISECONDS)
                     .thenRun(() -> informedAt.accumulateAndGet(awakenings, Math::max));
         }
         if (informedAt.get() == awakenings) {
-            store.keys().forEach(local::obey);
+            runner.runAll(Tick.OBEY);
         }
-        spread.spread();
-        partners.callDue(local.served());
-        store.keys().forEach(key -> local.led(key).ifPresent(this::recordLosses));
+        port.spread();
+        runner.runAll(Tick.CALL_DUE);
+        runner.runAll(Tick.REPORT_LOSSES);
     }
 
-    /** Records what a promoted shard has lost with its predecessor. If that fails, the next check tries again. */
-    private void recordLosses(HostedShard replica) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        Declarations declared = new Declarations(member, familyOf(member));
-        List<PossibleLoss> due = declared.dueLosses(System.currentTimeMillis());
-        if (due.isEmpty() || losses.isEmpty()) {
-            return;
-        }
-        try {
-            due.forEach(losses.get());
-            update(replica, (same, family) -> declared.withLossesReported(System.currentTimeMillis()));
-        } catch (AdminException e) {
-            log.warn(
-                    "[{}] cannot record what it lacks of its predecessor yet: {}",
-                    member.side().shard(),
-                    e.getMessage());
-        }
-    }
-
-    /** Refuses a primary that has a successor, or that may have missed one while its node did not run. */
-    private Optional<String> refusal(HostedShard replica) {
-        if (store.isEmpty() || replica.ordering() != Ordering.TOTAL) {
+    /** Refuses a primary whose state forbids writes, or that may have missed a successor while its node did not run. It is quick. */
+    public Optional<String> refusal(ShardView replica) {
+        if (store.isEmpty()) {
             return Optional.empty();
         }
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        Family family = familyOf(member);
-        if (member.standby() || family == Family.EMPTY) {
+        Neighbors now = neighborsOf(replica);
+        if (now.member().standby() || now.families().isEmpty()) {
             return Optional.empty();
         }
-        ShardId shard = member.descriptor().shard();
+        ShardId shard = now.member().side().shard();
         Verdict verdict = verdicts.get(shard);
-        if (verdict == null || verdict.family() != family || verdict.history() != member.history()) {
-            verdict = new Verdict(
-                    family,
-                    member.history(),
-                    !family.partnersOf(member.side()).isEmpty(),
-                    member.successor(family)
-                            .map(it -> "shard " + shard + " is fenced: " + it.side() + " was promoted"));
+        if (verdict == null || !isSame(verdict.neighbors(), now)) {
+            verdict = new Verdict(now, now.hasPartners(), now.refusal());
             verdicts.put(shard, verdict);
         }
-        return verdict.hasPartners() && informedAt.get() != host.authority().awakenings()
+        return verdict.hasPartners() && informedAt.get() != port.awakenings()
                 ? Optional.of("this node has just started or resumed, and is asking whether a standby of shard " + shard
                         + " was promoted")
                 : verdict.refusal();
     }
 
-    private Family familyOf(FamilyMember member) {
-        return member.key().map(store::get).orElse(Family.EMPTY);
+    private static boolean isSame(Neighbors one, Neighbors other) {
+        return one.families() == other.families()
+                && one.member().history() == other.member().history()
+                && one.member().guard() == other.member().guard();
+    }
+
+    /** Returns a shard among its families, which gives its state and its successor. */
+    public Neighbors neighborsOf(ShardView replica) {
+        return runner.neighborsOf(replica.member());
+    }
+
+    /** Takes a step for the log of a replica, writes the result, and returns the key of its family if it has one. */
+    private Optional<FamilyKey> report(LineageEvent.OfReplica event) {
+        Optional<FamilyKey> key = event.replica().member().key();
+        key.ifPresent(it -> runner.run(it.root(), event));
+        port.flush();
+        return key.filter(store::has);
+    }
+
+    /** Tells the cluster's nodes and the partners of these shards, if they can be reached. */
+    private void announce(UUID root, List<ShardId> shards, boolean all) {
+        List<CompletableFuture<Void>> calls = new ArrayList<>(List.of(port.exchange(all)));
+        shards.forEach(shard -> calls.add(runner.run(root, new LineageEvent.Announce(shard))));
+        await(CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), WAIT_MILLIS);
+        port.flush();
+    }
+
+    private void announce(FamilyKey key, boolean all) {
+        announce(key.root(), List.of(key.shard()), all);
     }
 
     /** Records a replica's role now, as before its deletion. Blocking. */
-    public void record(HostedShard replica) {
-        boolean leads = replica.status().leads();
-        // A follower may lag, so its word does not end a guard.
-        update(
-                replica,
-                (member, family) -> leads || member.guard().needsLease() || !member.wasGuarded(family)
-                        ? member.recordIn(family, System.currentTimeMillis())
-                        : family);
+    public void record(ShardView replica) {
+        report(new LineageEvent.Seen(replica));
     }
 
-    /** Records that a standby has promoted itself. That replaces its primary even if the notice of a detachment was arriving. Blocking. */
-    public void promotedItself(HostedShard replica) {
-        update(replica, (member, family) -> member.takeOver(family, System.currentTimeMillis()));
+    /** Records that a standby has promoted itself. Blocking. */
+    public void promotedItself(ShardView replica) {
+        report(new LineageEvent.Promoted(replica, true));
     }
 
     /**
@@ -227,28 +169,36 @@ public final class LineageKeeper implements AutoCloseable {
      *
      * @return what the shard lacks of its predecessor
      */
-    public List<String> promoted(HostedShard replica) {
-        Optional<FamilyKey> key =
-                update(replica, (member, family) -> member.recordIn(family, System.currentTimeMillis()));
-        if (key.isEmpty()) {
+    public List<String> promoted(ShardView replica) {
+        Optional<FamilyKey> known = report(new LineageEvent.Promoted(replica, false));
+        if (known.isEmpty()) {
             return List.of();
         }
-        recordLosses(replica);
-        Optional<String> schedule = schedules().noteOn(key.get()); // The metadata leader takes it over once it hears.
-        exchange(key.get(), false);
-        List<String> notes = new ArrayList<>(new Declarations(LocalFamilies.memberOf(replica), store.get(key.get()))
-                .notCarriedOver(DeclaredVoters.among(replica.status().peers()), LocalFamilies.receiversOf(replica)));
+        FamilyKey key = known.get();
+        runner.run(key.root(), Tick.REPORT_LOSSES);
+        Optional<String> schedule = schedules().noteOn(key); // The metadata leader takes it over once it hears.
+        announce(
+                key.root(),
+                Stream.concat(Stream.of(key.shard()), neighborsOf(replica).predecessors().stream())
+                        .toList(),
+                false);
+
+        Neighbors neighbors = neighborsOf(replica);
+        List<String> notes = new ArrayList<>(new Declarations(neighbors.member(), neighbors.own())
+                .notCarriedOver(replica.voters(), replica.receivers()));
         schedule.ifPresent(note -> notes.add(note + "; run 'quorate backup schedule' with a new place"));
-        promotedNeighborOf(replica)
+        neighbors
+                .promoted()
                 .ifPresent(other ->
                         notes.add("shard " + other + " was promoted in place of the same primary, and is not fenced"));
         return notes;
     }
 
     /** Returns why a standby must not be promoted: its successor was split, and a half answers that it takes writes. Blocking. */
-    public Optional<String> objectionToPromotion(HostedShard replica) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        Optional<Successor> split = successorOf(replica).filter(successor -> member.standby() && successor.split());
+    public Optional<String> objectionToPromotion(ShardView replica) {
+        FamilyMember member = replica.member();
+        Optional<Successor> split =
+                neighborsOf(replica).successor().filter(successor -> member.standby() && successor.split());
         if (split.isEmpty()) {
             return Optional.empty();
         }
@@ -257,66 +207,69 @@ public final class LineageKeeper implements AutoCloseable {
         // The halves may have been restored in another cluster.
         List<Side> sides = Stream.concat(Stream.of(side), store.get(key).partnersOf(member.side()).stream())
                 .toList();
-        boolean halves =
-                local.seesHalfOf(key) || partners.anyAnswers(key, sides, FamilyNote.Answer::seesHalf, WAIT_MILLIS);
-        return Optional.of(side + " took its place, and was split since; its halves take the writes, and nothing can"
-                        + " fence them. To continue here instead, demote or remove them first")
+        boolean halves = runner.log(key.root()).seesHalfOf(key.shard())
+                || runner.anyAnswers(key, sides, FamilyNote.Answer::seesHalf);
+        return Optional.of(
+                        side
+                                + " took its place, and was split since; its halves take the writes. To continue here instead, demote or remove them first")
                 .filter(why -> halves);
     }
 
     /** Asks the other sides for news, and acts on it, before a standby promotes itself. Blocking. */
-    public void askBeforeTakeover(HostedShard replica) {
-        LocalFamilies.memberOf(replica).key().filter(store::has).ifPresent(key -> {
-            exchange(key, false);
-            await(local.obey(key).copy(), WAIT_MILLIS);
+    public void askBeforeTakeover(ShardView replica) {
+        replica.member().key().filter(store::has).ifPresent(key -> {
+            announce(key, false);
+            await(runner.run(key.root(), Tick.OBEY), WAIT_MILLIS);
         });
     }
 
     /** Tells the standbys that a shard now has striped files, if they can be reached. Blocking. */
-    public void gotFiles(HostedShard replica) {
-        update(replica, (member, family) -> LocalFamilies.declared(family, replica))
-                .ifPresent(key -> exchange(key, false));
+    public void gotFiles(ShardView replica) {
+        report(new LineageEvent.Seen(replica)).ifPresent(key -> announce(key, false));
     }
 
-    /** Ends the finding about a standby that has no slot here, and returns whether one has this name. Blocking. */
-    public boolean giveUp(HostedShard replica, String name) {
-        if (replica.ordering() != Ordering.TOTAL || !reports.giveUp(replica, name)) {
+    /** Ends the finding about a side that has no slot here, and returns whether one has this name. Blocking. */
+    public boolean giveUp(ShardView replica, String name) {
+        FamilyMember member = replica.member();
+        if (member.key()
+                .filter(key ->
+                        !runner.log(key.root()).familiesNaming(member, name).isEmpty())
+                .isEmpty()) {
             return false;
         }
-        store.flush();
-        await(spread.exchange(false), WAIT_MILLIS);
+        report(new LineageEvent.GivenUp(replica, name));
+        runner.share();
         return true;
     }
 
     /** Records that a slot was dropped, and tells its standby if that can be reached. Blocking. */
-    public void dropped(HostedShard replica, String slot) {
+    public void dropped(ShardView replica, String slot) {
         // The periodic check may have recorded the drop first, so a family that stays the same can still have news.
-        update(replica, (member, family) -> member.detach(family, slot))
-                .filter(key -> LocalFamilies.memberOf(replica).awaitsDetachment(store.get(key), slot))
-                .ifPresent(key -> exchange(key, false));
-    }
-
-    /** Changes the family of a replica, if it has one, and returns its key. */
-    private Optional<FamilyKey> update(HostedShard replica, BiFunction<FamilyMember, Family, Family> change) {
-        if (replica.ordering() != Ordering.TOTAL) {
-            return Optional.empty();
-        }
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        Optional<FamilyKey> key = member.key().filter(store::has);
-        key.ifPresent(it -> {
-            store.update(it, family -> local.withSite(change.apply(member, family), it));
-            store.flush();
+        report(new LineageEvent.SlotDropped(replica, slot)).ifPresent(key -> {
+            if (replica.member().awaitsDetachment(store.get(key), slot)) {
+                announce(key, false);
+            } else if (new Declarations(replica.member(), store.get(key)).hasHadLocalStandby()) {
+                runner.share();
+            }
         });
-        return key;
     }
 
-    private void exchange(FamilyKey key, boolean all) {
-        await(CompletableFuture.allOf(spread.exchange(all), partners.callNow(List.of(key))), WAIT_MILLIS);
-        store.flush();
-    }
-
-    static void await(CompletableFuture<Void> calls, long millis) {
-        calls.completeOnTimeout(null, millis, TimeUnit.MILLISECONDS).join();
+    /**
+     * Lets a primary continue without the arbiter that a recovery has lost, if there is one. Blocking.
+     *
+     * @param force whether it continues even if its standby may still be promoted
+     * @return the standby that forbids it
+     */
+    public Optional<Side> removeLostArbiter(ShardView replica, boolean force) {
+        Neighbors neighbors = neighborsOf(replica);
+        ArbiterLoss loss = new ArbiterLoss(neighbors.member(), neighbors.own());
+        Optional<Side> obstacle =
+                loss.unconfirmedStandby().filter(link -> !force).map(Link::standby);
+        if (loss.exists() && obstacle.isEmpty()) {
+            report(new LineageEvent.ArbiterRemoved(replica));
+            runner.share();
+        }
+        return obstacle;
     }
 
     /**
@@ -324,100 +277,42 @@ public final class LineageKeeper implements AutoCloseable {
      *
      * @return why it must stay a standby until an operator promotes it
      */
-    public Optional<String> holdRestored(HostedShard replica) {
-        FamilyMember restored = LocalFamilies.memberOf(replica);
+    public Optional<String> holdRestored(ShardView replica) {
+        FamilyMember restored = replica.member();
         if (!restored.standby() || restored.key().isEmpty()) {
             return Optional.empty();
         }
-        if (!store.has(restored.key().get())) {
-            await(spread.exchange(true), WAIT_MILLIS);
+        FamilyKey key = restored.key().get();
+        if (!store.has(key)) {
+            await(port.exchange(true), WAIT_MILLIS);
         }
-        record(replica);
-        restored.key().filter(store::has).ifPresent(key -> exchange(key, true));
-        Optional<String> obstacle = restored.restoreObstacle(familyOf(restored));
+        report(new LineageEvent.Seen(replica)).ifPresent(known -> announce(known, true));
+        Optional<String> obstacle = restored.restoreObstacle(store.get(key));
         if (obstacle.isPresent()) {
-            update(replica, (member, family) -> member.withPresence(family, true, System.currentTimeMillis()));
+            report(new LineageEvent.Held(replica));
         }
-        return obstacle.map(new FamilyFindings(restored, familyOf(restored))::describeHeld);
+        return obstacle.map(new FamilyFindings(restored, store.get(key))::describeHeld);
     }
 
     /** Returns true if a shard and another log are independent of each other, so that neither has taken the other's place. */
-    public boolean isSeparateFrom(HostedShard replica, LogHistory other) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        return familyOf(member).areSeparate(member.history(), other);
-    }
-
-    /** Returns true if a restore has left this shard a standby. */
-    public boolean isHeld(HostedShard replica) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        return member.isHeld(familyOf(member));
+    public boolean isSeparateFrom(ShardView replica, LogHistory other) {
+        Neighbors neighbors = neighborsOf(replica);
+        return neighbors.own().areSeparate(neighbors.member().history(), other);
     }
 
     /** Returns the findings of the families of this node's shards. */
     public List<ClusterFinding> findings() {
-        List<ClusterFinding> findings = new ArrayList<>(reports.findings());
-        if (host.find(ShardId.METADATA)
-                .filter(replica -> replica.status().leads())
-                .isPresent()) {
+        List<ClusterFinding> findings = new ArrayList<>(new LineageReports(runner).findings());
+        if (port.leadsMetadata()) {
             findings.addAll(schedules().findings());
         }
         return findings;
     }
 
-    /** Returns the other standby in this cluster that has taken the place of a standby's primary. */
-    public Optional<ShardId> promotedNeighborOf(HostedShard standby) {
-        return reports.neighborsOf(standby).promoted();
-    }
-
-    /** Returns true if a standby must leave an automatic promotion to another one in this cluster. */
-    public boolean mustYield(HostedShard standby) {
-        return reports.neighborsOf(standby).mustYield();
-    }
-
-    /** Returns whether this is a standby that a primary in another cluster has attached, and not detached since. */
-    public boolean isAttached(HostedShard replica) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        return member.armedLink(familyOf(member)).isPresent();
-    }
-
-    /** Returns the shard in another cluster that has replaced this one, if it is known. */
-    public Optional<Successor> successorOf(HostedShard replica) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        return successorOf(member, familyOf(member));
-    }
-
-    static Optional<Successor> successorOf(FamilyMember member, Family family) {
-        return member.successor(family)
-                .filter(promotion -> !family.addressesOf(promotion.side()).isEmpty())
-                .map(promotion -> successor(member, family, promotion));
-    }
-
-    private static Successor successor(FamilyMember member, Family family, Promotion promotion) {
-        Optional<Family.Presence> now = family.presenceOf(promotion.side());
-        boolean intact =
-                now.filter(it -> it.removedUpTo() >= promotion.generation()).isEmpty();
-        return new Successor(
-                promotion.side(),
-                new ShipTarget(
-                        family.addressesOf(promotion.side()),
-                        Optional.of(promotion.side().shard()),
-                        Compression.NONE),
-                member.history().branchPoint(promotion.history()),
-                intact,
-                now.filter(Family.Presence::isRemoved).isPresent(),
-                FamilyMember.isSplit(family, promotion));
-    }
-
     /** Returns all that the cluster's reachable nodes know. Blocking. */
     public Lineage all() {
-        local.recordAll();
-        await(spread.exchange(true), WAIT_MILLIS);
+        refresh();
+        await(port.exchange(true), WAIT_MILLIS);
         return store.all();
-    }
-
-    @Override
-    public synchronized void close() {
-        threads.shutdownNow();
-        store.close();
     }
 }

@@ -1,74 +1,61 @@
 package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.FamilyMember;
+import io.quorate.statemachine.lineage.core.LocalLog;
+import io.quorate.statemachine.lineage.core.Partner;
+import io.quorate.statemachine.lineage.core.ShardRole;
+import io.quorate.statemachine.lineage.core.ShardView;
+import io.quorate.statemachine.lineage.core.SideState;
 import io.quorate.topology.ShardId;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.UUID;
+import java.util.Optional;
 
-/** Gathers the findings of a node's families, and ends those that an operator gives up. Thread-safe; never blocks. */
-record LineageReports(LineageStore store, LocalFamilies local, PartnerCalls partners) {
+/** Gathers the findings of a node's families. Thread-safe; never blocks. */
+record LineageReports(LineageRunner runner) {
     List<ClusterFinding> findings() {
         List<ClusterFinding> findings = new ArrayList<>();
-        for (FamilyKey key : store.keys()) {
-            Family family = store.get(key);
-            boolean writable = local.roleOf(key) == ShardRole.PRIMARY;
-            Map<Side, String> rivals =
-                    writable || local.servesHeirOf(key) ? partners.writableSides(key, writable) : Map.of();
-            rivals.forEach((side, address) ->
-                    findings.add(FamilyFindings.ofWritableSide(family, local.sideOf(key), side, address)));
-            local.led(key).ifPresent(replica -> {
-                FamilyFindings own = new FamilyFindings(LocalFamilies.memberOf(replica), family);
-                own.ofRestore().or(own::ofIdleStandby).or(own::ofLostArbiter).ifPresent(findings::add);
-                // The standbys may be those of a rival.
-                if ((writable || family.isSplit(local.sideOf(key))) && rivals.isEmpty()) {
-                    findings.addAll(own.ofStandbys(LocalFamilies.receiversOf(replica)));
-                }
-            });
+        for (FamilyKey key : runner.store.keys()) {
+            findings.addAll(ofFamily(runner.log(key.root()), key.shard()));
         }
-        if (!store.isEmpty()) {
-            Map<UUID, Map<ShardId, Family>> logs = familiesByLog();
-            for (HostedShard replica : local.allLed()) {
-                findings.addAll(
-                        FamilyFindings.ofPredecessors(neighborsOf(replica, logs), LocalFamilies.receiversOf(replica)));
-            }
+        if (!runner.store.isEmpty()) {
+            runner.port.replicas().stream()
+                    .filter(ShardView::leads)
+                    .forEach(replica -> findings.addAll(
+                            FamilyFindings.ofPredecessors(runner.neighborsOf(replica.member()), replica.receivers())));
         }
         return findings;
     }
 
-    private Map<UUID, Map<ShardId, Family>> familiesByLog() {
-        Map<UUID, Map<ShardId, Family>> logs = new HashMap<>();
-        store.keys().forEach(key -> logs.computeIfAbsent(key.root(), root -> new HashMap<>())
-                .put(key.shard(), store.get(key)));
-        return logs;
-    }
+    private static List<ClusterFinding> ofFamily(LocalLog log, ShardId shard) {
+        List<ClusterFinding> findings = new ArrayList<>();
+        Family family = log.state().family(shard);
+        boolean writable = log.roleOf(shard) == ShardRole.PRIMARY;
+        List<Partner> rivals = log.rivalsOf(shard);
+        rivals.forEach(rival -> findings.add(FamilyFindings.ofWritableSide(family, log.sideOf(shard), rival)));
 
-    Neighbors neighborsOf(HostedShard replica) {
-        return neighborsOf(replica, familiesByLog());
-    }
+        Optional<ShardId> writer = writable
+                ? Optional.of(shard)
+                : log.writableSuccessorsOf(shard).stream()
+                        .map(it -> it.member().side().shard())
+                        .min(Comparator.naturalOrder());
+        writer.ifPresent(own ->
+                log.namesakesOf(shard).forEach(foreign -> findings.add(FamilyFindings.ofNamesake(own, foreign))));
 
-    private static Neighbors neighborsOf(HostedShard replica, Map<UUID, Map<ShardId, Family>> logs) {
-        FamilyMember member = LocalFamilies.memberOf(replica);
-        return new Neighbors(
-                member, member.key().map(key -> logs.get(key.root())).orElse(Map.of()));
-    }
-
-    /** Ends the finding about a standby that has no slot here, and returns whether one has this name. */
-    boolean giveUp(HostedShard replica, String name) {
-        Neighbors neighbors = neighborsOf(replica);
-        FamilyMember member = neighbors.member();
-        List<ShardId> shards = new ArrayList<>(neighbors.predecessors());
-        shards.add(member.side().shard());
-        List<FamilyKey> keys = shards.stream()
-                .flatMap(shard -> FamilyKey.of(shard, member.history()).stream())
-                .filter(key ->
-                        new Declarations(member, store.get(key)).linkNamed(name).isPresent())
-                .toList();
-        keys.forEach(key -> store.update(
-                key, family -> new Declarations(member, family).givingUp(name, System.currentTimeMillis())));
-        return !keys.isEmpty();
+        log.led(shard).ifPresent(replica -> {
+            FamilyMember member = replica.member();
+            FamilyFindings own = new FamilyFindings(member, family);
+            SideState state = log.neighborsOf(member).state();
+            own.ofState(state).ifPresent(findings::add);
+            // The standbys may be those of a rival.
+            if ((writable || state == SideState.SPLIT) && rivals.isEmpty()) {
+                findings.addAll(own.ofStandbys(replica.receivers()));
+            }
+        });
+        return findings;
     }
 }

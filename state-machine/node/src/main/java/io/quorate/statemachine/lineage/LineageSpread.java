@@ -1,5 +1,7 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.FamilyKey;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
@@ -91,9 +93,9 @@ final class LineageSpread implements PeerTransport.Receiver {
         Request request = new Request(all, store.of(newsFor(contact)));
         contact.calls++;
         return transport
-                .call(peer.address(), Bytes.utf8(LineageStore.print(request)), TIMEOUT)
+                .call(peer.address(), Bytes.utf8(LineageFile.print(request)), TIMEOUT)
                 .thenAcceptAsync(
-                        answer -> take(contact, request, LineageStore.parse(answer.utf8(), Lineage.class)), workers)
+                        answer -> take(contact, request, LineageFile.parse(answer.utf8(), Lineage.class)), workers)
                 .handle((done, failure) -> ended(contact, failure == null));
     }
 
@@ -102,8 +104,9 @@ final class LineageSpread implements PeerTransport.Receiver {
         contact.answered |= request.all();
         Map<FamilyKey, Family> sent =
                 request.lineage().items().stream().collect(Collectors.toMap(Lineage.Item::key, Lineage.Item::family));
+        store.add(answer);
         for (Lineage.Item item : answer.items()) {
-            Family merged = store.update(item.key(), known -> item.family());
+            Family merged = store.get(item.key());
             Family told = item.family().merge(sent.getOrDefault(item.key(), Family.EMPTY));
             contact.knows.put(item.key(), merged.equals(told) ? merged : told);
         }
@@ -120,13 +123,13 @@ final class LineageSpread implements PeerTransport.Receiver {
         String json = message.utf8();
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Request request = LineageStore.parse(json, Request.class);
+                    Request request = LineageFile.parse(json, Request.class);
                     store.add(request.lineage());
                     refresh.run();
                     List<FamilyKey> sent = request.lineage().items().stream()
                             .map(Lineage.Item::key)
                             .toList();
-                    return Bytes.utf8(LineageStore.print(request.all() ? store.all() : store.of(sent)));
+                    return Bytes.utf8(LineageFile.print(request.all() ? store.all() : store.of(sent)));
                 },
                 workers);
     }

@@ -1,100 +1,54 @@
 package io.quorate.statemachine.lineage;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.quorate.statemachine.cluster.protocol.AdminJson;
-import io.quorate.statemachine.service.AdminError;
-import io.quorate.statemachine.service.AdminException;
-import io.quorate.wal.io.DurableFiles;
-import io.quorate.wal.log.Bytes;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.LineageAction;
+import io.quorate.statemachine.lineage.core.LineageState;
+import io.quorate.statemachine.lineage.core.LineageStep;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.UnaryOperator;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Function;
 
-/**
- * A node's families, in memory and in one file: the line {@code QUORATE-LINEAGE 1 CRC32C}, followed by a {@link Lineage} as JSON. Changes take
- * effect before they are stored, so a full disk cannot delay a fence. Thread-safe.
- */
-final class LineageStore {
-    static final String FILE = "LINEAGE";
-
-    private static final Logger log = LoggerFactory.getLogger(LineageStore.class);
-    private static final ObjectMapper JSON = new ObjectMapper();
-
-    private final Path file;
-    private final Map<FamilyKey, Family> families = new ConcurrentHashMap<>();
+/** The present {@link LineageState} of each log on one node. Thread-safe; never blocks. */
+public final class LineageStore {
+    private final Map<UUID, LineageState> logs = new ConcurrentHashMap<>();
     private final AtomicLong revision = new AtomicLong();
 
-    /** This and the next two fields are guarded by this. */
-    private long storedRevision;
-
-    private boolean failing;
-    private boolean closed;
-
-    LineageStore(Path directory) {
-        this.file = directory.resolve(FILE);
-    }
-
-    /** Reads the file, if there is one. A damaged one is renamed, because the other nodes have its content. */
-    synchronized void load() throws IOException {
-        if (Files.notExists(file)) {
-            return;
-        }
-        String text = Bytes.wrap(Files.readAllBytes(file)).utf8();
-        String json = text.substring(text.indexOf('\n') + 1);
-        if (text.startsWith(header(json))) {
-            add(parse(json, Lineage.class));
-            storedRevision = revision.get();
-        } else {
-            log.warn("{} is damaged or of a newer version, and will be learned again from the other nodes", file);
-            DurableFiles.move(file, file.resolveSibling(FILE + ".damaged"));
-        }
-    }
-
-    private static String header(String json) {
-        return "QUORATE-LINEAGE 1 "
-                + HexFormat.of().toHexDigits(Bytes.utf8(json).crc32c()) + "\n";
-    }
-
-    /** @throws AdminException {@code INVALID} if the text is no JSON of that type */
-    static <T> T parse(String json, Class<T> type) {
-        try {
-            return AdminJson.read(JSON.readTree(json), type);
-        } catch (JsonProcessingException e) {
-            throw new AdminException(
-                    AdminError.INVALID, "a record of lineage is no JSON: " + e.getOriginalMessage(), e);
-        }
-    }
-
-    static String print(Object value) {
-        return AdminJson.write(value).toString();
-    }
-
     boolean isEmpty() {
-        return families.isEmpty();
+        return logs.isEmpty();
+    }
+
+    /** Returns a number that rises whenever a family changes. */
+    long revision() {
+        return revision.get();
+    }
+
+    List<UUID> roots() {
+        return logs.keySet().stream().sorted().toList();
+    }
+
+    LineageState state(UUID root) {
+        LineageState known = logs.get(root);
+        return known == null ? new LineageState(root) : known;
     }
 
     /** Returns the same instance until the family changes. */
     Family get(FamilyKey key) {
-        return families.getOrDefault(key, Family.EMPTY);
+        return state(key.root()).family(key.shard());
     }
 
     boolean has(FamilyKey key) {
-        return families.containsKey(key);
+        return state(key.root()).families().containsKey(key.shard());
     }
 
-    Set<FamilyKey> keys() {
-        return Collections.unmodifiableSet(families.keySet());
+    List<FamilyKey> keys() {
+        return roots().stream()
+                .flatMap(root -> state(root).families().keySet().stream().map(shard -> new FamilyKey(shard, root)))
+                .toList();
     }
 
     Lineage all() {
@@ -106,53 +60,29 @@ final class LineageStore {
                 keys.stream().map(key -> new Lineage.Item(key, get(key))).toList());
     }
 
+    /** Merges families from the disk, or from another node of the cluster. */
     void add(Lineage more) {
-        more.items().forEach(item -> update(item.key(), known -> item.family()));
+        more.items()
+                .forEach(item -> step(
+                        item.key().root(),
+                        state -> new LineageStep(state.with(item.key().shard(), item.family()), List.of())));
     }
 
-    /** Merges what a function makes of a family into it, and returns the result. It does not wait for the disk. */
-    Family update(FamilyKey key, UnaryOperator<Family> change) {
+    /** Installs the state that a step gives, and returns its actions. The step is taken again if another one came first. */
+    List<LineageAction> step(UUID root, Function<LineageState, LineageStep> transition) {
         while (true) {
-            Family before = get(key);
-            Family after = before.merge(change.apply(before));
-            if (after == before) {
-                return before;
+            LineageState before = state(root);
+            LineageStep step = transition.apply(before);
+            LineageState after = step.state();
+            if (after == before || after.families().isEmpty()) {
+                return step.actions();
             }
-            if (before == Family.EMPTY
-                    ? families.putIfAbsent(key, after) == null
-                    : families.replace(key, before, after)) {
-                revision.incrementAndGet();
-                return after;
+            if (before.families().isEmpty()
+                    ? logs.putIfAbsent(root, after) == null
+                    : logs.replace(root, before, after)) {
+                revision.addAndGet(after.families() == before.families() ? 0 : 1);
+                return step.actions();
             }
         }
-    }
-
-    /** Writes the families if they have changed, and returns whether they are on the disk. */
-    synchronized boolean flush() {
-        if (closed) {
-            return false;
-        }
-        long next = revision.get();
-        try {
-            if (next != storedRevision) {
-                String json = print(all()) + "\n";
-                DurableFiles.writeAtomically(
-                        file, Bytes.utf8(header(json) + json).buffer());
-            }
-            storedRevision = next;
-            failing = false;
-        } catch (IOException e) {
-            if (!failing) {
-                log.warn("cannot write {}, and keeps trying: {}", file, e.toString());
-            }
-            failing = true;
-        }
-        return !failing;
-    }
-
-    /** Writes the families for the last time, because the directory's lock is released next. */
-    synchronized void close() {
-        flush();
-        closed = true;
     }
 }

@@ -1,5 +1,9 @@
 package io.quorate.statemachine.lineage;
 
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.ShardRole;
+
 /**
  * A family in a backup.
  *

@@ -16,6 +16,8 @@ import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.lineage.HostedLineage;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.check.Preflight;
@@ -146,7 +148,7 @@ public final class QuorateNode implements AutoCloseable {
     private volatile Optional<ShardHost> starting = Optional.empty();
 
     /** Set while the host starts, and closed before it. */
-    private volatile Optional<LineageKeeper> lineage = Optional.empty();
+    private volatile Optional<HostedLineage> lineage = Optional.empty();
 
     /** Why it serves nothing any more. */
     private volatile Optional<String> dismissal = Optional.empty();
@@ -213,7 +215,7 @@ public final class QuorateNode implements AutoCloseable {
 
         @Override
         public Optional<LineageKeeper> lineage() {
-            return lineage.filter(keeper -> host != null);
+            return lineage.filter(keeper -> host != null).map(HostedLineage::keeper);
         }
 
         @Override
@@ -553,7 +555,8 @@ public final class QuorateNode implements AutoCloseable {
         }
         host.shards().onHandedOver(notes::handedOver);
         lineage.ifPresent(keeper -> keeper.start(outbox::record));
-        takeover.ifPresent(work -> work.start(host.shards(), outbox, lineage.orElseThrow()));
+        takeover.ifPresent(
+                work -> work.start(host.shards(), outbox, lineage.orElseThrow().keeper()));
         modules.start(host.shards());
     }
 
@@ -574,15 +577,16 @@ public final class QuorateNode implements AutoCloseable {
     }
 
     private void keepLineage(ClusterId cluster, ShardHost shards) {
-        lineage.ifPresent(LineageKeeper::close); // It belongs to a start that has failed.
+        lineage.ifPresent(HostedLineage::close); // It belongs to a start that has failed.
         Peer self = new Peer(identity().peer(), config.address(), Role.VOTER);
         try {
-            lineage = Optional.of(new LineageKeeper(cluster, self, directory.path(), shards, shippers::noteLink));
+            lineage = Optional.of(new HostedLineage(cluster, self, directory.path(), shards, shippers::noteLink));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         shippers.introduceWith(lineage.get().notes());
-        shippers.archives().recognizeCopiesWith(lineage.get()::isSeparateFrom);
+        LineageKeeper keeper = lineage.get().keeper();
+        shippers.archives().recognizeCopiesWith((shard, other) -> keeper.isSeparateFrom(new HostedView(shard), other));
     }
 
     private StreamLimits limits() {
@@ -674,7 +678,7 @@ public final class QuorateNode implements AutoCloseable {
                                 .filter(peer -> fact.current().containsKey(peer.id())))
                         .map(Peer::address)
                         .toList(),
-                lineage.map(LineageKeeper::notes),
+                lineage.map(HostedLineage::notes),
                 (standby, record) -> levelCeiling()
                         .objectionToShipped(
                                 standby.descriptor().shard(),
@@ -699,7 +703,7 @@ public final class QuorateNode implements AutoCloseable {
             host = null;
             modules.stop();
             members.close();
-            lineage.ifPresent(LineageKeeper::close);
+            lineage.ifPresent(HostedLineage::close);
             try {
                 left.close();
                 serveOperators();
@@ -730,7 +734,7 @@ public final class QuorateNode implements AutoCloseable {
                 () -> takeover.ifPresent(StandbyTakeover::close),
                 shippers::close,
                 background::stop,
-                () -> lineage.ifPresent(LineageKeeper::close),
+                () -> lineage.ifPresent(HostedLineage::close),
                 this::closeHost,
                 connector::close,
                 this::awaitThreads,
@@ -761,7 +765,7 @@ public final class QuorateNode implements AutoCloseable {
             }
             late = host;
         }
-        lineage.ifPresent(LineageKeeper::close);
+        lineage.ifPresent(HostedLineage::close);
         if (late != null && late != before) {
             late.close();
         }

@@ -5,13 +5,15 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.LogFork;
-import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.lineage.core.Successor;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.ship.Compression;
 import java.util.Optional;
 
 /** Both sides of the call that finds where a former primary's log left that of its successor. Blocking. */
@@ -20,15 +22,14 @@ public final class ForkOperations {
     private ForkOperations() {}
 
     /** Answers {@code {shard}} with {@code common} and {@code doubt?}, on the former primary's leader. */
-    static LogOps.Fork answer(
-            HostedShard shard, StandbyShippers shippers, Optional<LineageKeeper.Successor> successor) {
+    static LogOps.Fork answer(HostedShard shard, StandbyShippers shippers, Optional<Successor> successor) {
         VersionOperations.checkLeads(shard);
         Lsn promotion = shard.shipping()
                 .standing()
                 .fork()
                 .orElseThrow(() -> noSuccessor(shard.descriptor().shard()));
         try {
-            LogFork fork = shippers.findFork(shard, promotion, successor.map(LineageKeeper.Successor::target));
+            LogFork fork = shippers.findFork(shard, promotion, successor.map(ForkOperations::targetOf));
             boolean removed = successor.filter(it -> !it.intact()).isPresent();
             return successor
                     .filter(it -> it.common().compareTo(fork.common()) < 0)
@@ -41,19 +42,22 @@ public final class ForkOperations {
     }
 
     /** Answers on the former primary's leader. */
-    static LogOps.Held held(
-            HostedShard shard, Lsn last, StandbyShippers shippers, Optional<LineageKeeper.Successor> successor) {
+    static LogOps.Held held(HostedShard shard, Lsn last, StandbyShippers shippers, Optional<Successor> successor) {
         VersionOperations.checkLeads(shard);
         try {
-            Optional<String> objection =
-                    shippers.checkSuccessor(shard, last, successor.map(LineageKeeper.Successor::target));
+            Optional<String> objection = shippers.checkSuccessor(shard, last, successor.map(ForkOperations::targetOf));
             return new LogOps.Held(
                     objection.isEmpty(),
                     objection.orElse(""),
-                    successor.filter(LineageKeeper.Successor::removed).isPresent());
+                    successor.filter(Successor::removed).isPresent());
         } catch (ReadUnavailableException e) {
             throw new AdminException(AdminError.NOT_LEADER, e.getMessage(), e);
         }
+    }
+
+    private static ShipTarget targetOf(Successor successor) {
+        return new ShipTarget(
+                successor.addresses(), Optional.of(successor.side().shard()), Compression.NONE);
     }
 
     public static LogFork ask(ClusterCalls calls, ShardId shard) {

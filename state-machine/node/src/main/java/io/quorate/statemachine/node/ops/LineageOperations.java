@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Access;
 import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.Lineage;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.lineage.SavedFamily;
@@ -51,7 +52,7 @@ public final class LineageOperations {
                     .filter(found -> found.ordering() == Ordering.TOTAL)
                     .orElseThrow(() -> new AdminException(
                             AdminError.NOT_LEADER, "this node has no log of shard " + request.shard()));
-            keeper.get().adoption().separate(replica, request.original());
+            keeper.get().adoption().separate(new HostedView(replica), request.original());
             return AdminOperation.EMPTY;
         });
         operations

@@ -8,7 +8,7 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.lineage.FamilySchedules;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -90,8 +90,8 @@ public interface ModuleContext {
     /** Adds the node's version and load to its brief status. */
     void addUsageToStatus(Supplier<NodeUsage> usage);
 
-    /** Returns what the lineage knows of the backup schedules of other clusters, while the node keeps one. */
-    Optional<FamilySchedules> familySchedules();
+    /** Returns the node's lineage, while it keeps one. */
+    Optional<LineageKeeper> lineage();
 
     /** Returns what takes the possible losses that a module causes. */
     LossRecorder losses();

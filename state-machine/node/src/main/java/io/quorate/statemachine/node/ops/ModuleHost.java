@@ -7,7 +7,6 @@ import io.quorate.statemachine.cluster.rpc.AdminConnector;
 import io.quorate.statemachine.cluster.status.NodeStatus;
 import io.quorate.statemachine.cluster.status.NodeUsage;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
-import io.quorate.statemachine.lineage.FamilySchedules;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.topology.ClusterId;
@@ -168,8 +167,8 @@ public final class ModuleHost {
         }
 
         @Override
-        public Optional<FamilySchedules> familySchedules() {
-            return node.lineage().map(LineageKeeper::schedules);
+        public Optional<LineageKeeper> lineage() {
+            return node.lineage();
         }
 
         @Override

@@ -49,7 +49,8 @@ import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.identity.NodeIdentity;
-import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.lineage.HostedView;
+import io.quorate.statemachine.lineage.core.Successor;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.service.AdminException;
@@ -616,7 +617,9 @@ public final class NodeOperations implements AdminHandler {
     private ShardOps.Closed remove(ShardDescriptor descriptor, JsonNode call, Removal removal) {
         AdminRecipient.checkUnambiguous(call, shards().addresses().nodesAt(node.address()));
         ShardId shard = descriptor.shard();
-        node.lineage().ifPresent(lineage -> shards().find(shard).ifPresent(lineage::record));
+        node.lineage()
+                .ifPresent(lineage ->
+                        shards().find(shard).flatMap(HostedView::ofAny).ifPresent(lineage::record));
         try {
             removal.run();
         } catch (IOException e) {
@@ -709,7 +712,8 @@ public final class NodeOperations implements AdminHandler {
         return status;
     }
 
-    private Optional<LineageKeeper.Successor> successorOf(HostedShard shard) {
-        return node.lineage().flatMap(lineage -> lineage.successorOf(shard));
+    private Optional<Successor> successorOf(HostedShard shard) {
+        return node.lineage()
+                .flatMap(lineage -> lineage.neighborsOf(new HostedView(shard)).successor());
     }
 }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.Logged;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.wal.log.Bytes;
@@ -70,7 +71,7 @@ final class ObjectOperations {
         long lsn = VersionOperations.committed(
                 shard.changeObject(command, timeout).join(), "object " + command.name() + " was changed");
         if (!hadFiles && UserFiles.hasAny(shard.objects())) {
-            lineage.ifPresent(keeper -> keeper.gotFiles(shard));
+            lineage.ifPresent(keeper -> HostedView.ofAny(shard).ifPresent(keeper::gotFiles));
         }
         return new Logged(new Lsn(lsn));
     }

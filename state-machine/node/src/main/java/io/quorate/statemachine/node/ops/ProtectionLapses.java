@@ -16,6 +16,9 @@ import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.cluster.verdict.LateDemotion;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.lineage.HostedView;
+import io.quorate.statemachine.lineage.core.Neighbors;
+import io.quorate.statemachine.lineage.core.ShardView;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
@@ -30,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -231,11 +235,7 @@ public final class ProtectionLapses {
         List<Lapse> lapses = new ArrayList<>();
         if (standing.fork().isPresent()) {
             if (!standing.succeeded()) {
-                lapses.add(StandbyLapses.ofFormerPrimary(
-                        id,
-                        shard.descriptor().groupId(),
-                        standing.guard(),
-                        node.lineage().flatMap(lineage -> lineage.successorOf(shard))));
+                StandbyLapses.ofFormerPrimary(neighborsOf(shard)).ifPresent(lapses::add);
             }
             return lapses;
         }
@@ -252,15 +252,7 @@ public final class ProtectionLapses {
                                 run("archive", "start", id.value(), "{place}").explained("Archive it from here."),
                                 inspect("If the shard needs no archive, run 'quorate archive stop' here.")))));
         if (standing.guard().equals(ShardGuard.IN_DOUBT)) {
-            lapses.add(new Lapse(
-                    id,
-                    "arbiter",
-                    "this standby has lost its arbiter",
-                    List.of(
-                            WAIT,
-                            inspect("To keep automatic promotion, run 'quorate standby arbiter set' at its primary."),
-                            run("standby", "arbiter", "remove", id.value())
-                                    .explained("Otherwise remove the arbiter, here and at the primary."))));
+            lapses.add(StandbyLapses.ofDoubt(id));
         } else if (shard.shipping().fencing().problems() > 0) {
             lapses.add(new Lapse(id, "arbiter", "its arbiter has a problem"));
         }
@@ -278,19 +270,23 @@ public final class ProtectionLapses {
         return lapses;
     }
 
+    private Neighbors neighborsOf(HostedShard shard) {
+        ShardView view = new HostedView(shard);
+        return node.lineage()
+                .map(lineage -> lineage.neighborsOf(view))
+                .orElseGet(() -> new Neighbors(view.member(), Map.of()));
+    }
+
     /** A restore also sends entries to a standby, but no news of a primary. After a restart, only the lineage says that there is one. */
     private Optional<Lapse> silentPrimary(HostedShard standby) {
         ShardId id = standby.descriptor().shard();
         Optional<Duration> silence = standby.shipping().silence();
         if (standby.shipping().primary().isPresent()) {
-            return ReceiverHealth.problemOfStandby(silence).map(why -> node.lineage()
-                    .flatMap(lineage -> lineage.promotedNeighborOf(standby))
-                    .map(successor ->
-                            StandbyLapses.ofBypassed(id, standby.descriptor().groupId(), successor))
-                    .orElseGet(() -> StandbyLapses.ofSilence(id, why)));
+            return ReceiverHealth.problemOfStandby(silence)
+                    .map(why -> StandbyLapses.ofSilence(neighborsOf(standby), why));
         }
         return node.lineage()
-                .filter(lineage -> silence.isEmpty() && lineage.isAttached(standby))
+                .filter(lineage -> silence.isEmpty() && neighborsOf(standby).isAttached())
                 .map(lineage -> new Lapse(
                         id,
                         "standby",

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
@@ -107,7 +108,8 @@ public final class SlotOperations {
         }
         room.requireForStandby(shard, command);
         boolean givenUp = command.operation() == Operation.DROP
-                && lineage.filter(keeper -> keeper.giveUp(shard, command.slot()))
+                && lineage.flatMap(
+                                keeper -> HostedView.ofAny(shard).filter(view -> keeper.giveUp(view, command.slot())))
                         .isPresent();
         if (givenUp
                 && shard.slots().stream()
@@ -123,7 +125,8 @@ public final class SlotOperations {
                 ? logged.lsn().value()
                 : VersionOperations.committed(outcome, "the slot was changed");
         if (command.operation() == Operation.DROP) {
-            lineage.ifPresent(keeper -> keeper.dropped(shard, command.slot()));
+            lineage.ifPresent(
+                    keeper -> HostedView.ofAny(shard).ifPresent(view -> keeper.dropped(view, command.slot())));
         }
         return new Logged(
                 new Lsn(lsn), ending.map(it -> it.stoppedAt(new Lsn(lsn))).orElse(List.of()));

@@ -9,8 +9,9 @@ import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.NodeStatus.Lapse;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
-import io.quorate.statemachine.lineage.LineageKeeper;
-import io.quorate.statemachine.lineage.Side;
+import io.quorate.statemachine.lineage.core.Neighbors;
+import io.quorate.statemachine.lineage.core.SideState;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShardGuard;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** What the status says about primaries, standbys and former primaries, and which steps it advises. Pure. */
@@ -41,7 +43,22 @@ final class StandbyLapses {
     }
 
     /** Reports a standby whose primary is silent. */
-    static Lapse ofSilence(ShardId id, String why) {
+    static Lapse ofSilence(Neighbors standby, String why) {
+        ShardDescriptor shard = standby.member().descriptor();
+        ShardId id = shard.shard();
+        if (standby.state().advice() == SideState.Advice.FOLLOW_NEIGHBOR) {
+            return ofBypassed(id, shard.groupId(), standby.promoted().orElseThrow());
+        }
+        if (standby.state().advice() == SideState.Advice.SAVE_AND_REMOVE) {
+            return new Lapse(
+                    id,
+                    "standby",
+                    why + ", and the log was split into halves that this standby cannot follow",
+                    List.of(
+                            inspect("Save what only this standby has, and give each half a standby of its own."),
+                            giveUp("shards", "remove", id.value()).explained("Then remove it."),
+                            inspect("If the halves are lost, run 'quorate standby promote' instead.")));
+        }
         return new Lapse(
                 id,
                 "standby",
@@ -53,16 +70,18 @@ final class StandbyLapses {
     }
 
     /** Reports a standby whose primary another shard of its cluster has replaced. A promotion would make both writable. */
-    static Lapse ofBypassed(ShardId id, UUID group, ShardId successor) {
+    private static Lapse ofBypassed(ShardId id, UUID group, ShardId successor) {
         NextAction attach = run("standby", "attach", successor.value(), "{standby}", "--as", id.value());
         return new Lapse(
                 id,
                 "standby",
                 "shard " + successor + " has taken the place of its primary, and may lack writes that this standby has",
                 List.of(
-                        inspect("Save what only this standby has. If you no longer need it, remove it."),
-                        attach.explained("Otherwise attach it there."),
-                        underAnotherName(attach, group)));
+                        inspect("Save what only this standby has."),
+                        attach.explained("Then attach it there."),
+                        underAnotherName(attach, group),
+                        giveUp("shards", "remove", id.value())
+                                .explained("If it cannot follow that shard, or you no longer need it, remove it.")));
     }
 
     /** The primary may have another standby under the default name of the slot, which only its own cluster can know. */
@@ -72,24 +91,53 @@ final class StandbyLapses {
                 .explained("If that is refused because another standby has the slot's name, use a new name.");
     }
 
+    /** Reports a standby that was recovered or created again, and may have forgotten its vote. */
+    static Lapse ofDoubt(ShardId id) {
+        return new Lapse(
+                id,
+                "arbiter",
+                "this standby has lost its arbiter",
+                List.of(
+                        WAIT,
+                        inspect("To keep automatic promotion, run 'quorate standby arbiter set' at its primary."),
+                        run("standby", "arbiter", "remove", id.value())
+                                .explained("Otherwise remove the arbiter, here and at the primary.")));
+    }
+
     /** Reports a primary that a standby has replaced, and that does not follow it. */
-    static Lapse ofFormerPrimary(ShardId id, UUID group, ShardGuard guard, Optional<LineageKeeper.Successor> known) {
-        if (known.filter(LineageKeeper.Successor::split).isPresent()) {
-            return replacedByHalves(id, known.get().side());
-        }
-        List<NextAction> promotion = promotion(id.value(), guard, "If the successor is lost");
-        return known.filter(LineageKeeper.Successor::removed)
-                .map(successor -> new Lapse(
-                        id,
-                        "standby",
-                        successor.side() + " took its place, and was removed since",
-                        promotion(id.value(), guard, "Unless that successor was split or will be restored")))
-                .orElseGet(() -> new Lapse(
-                        id,
-                        "standby",
+    static Optional<Lapse> ofFormerPrimary(Neighbors former) {
+        ShardDescriptor shard = former.member().descriptor();
+        String name = shard.shard().value();
+        ShardGuard guard = former.member().guard();
+        List<NextAction> promotion = promotion(name, guard, "If the successor is lost");
+        String successor =
+                former.successor().map(known -> known.side().toString()).orElse("a standby");
+        BiFunction<String, List<NextAction>, Optional<Lapse>> lapse =
+                (text, steps) -> Optional.of(new Lapse(shard.shard(), "standby", text, steps));
+        return switch (former.state().advice()) {
+            case REJOIN ->
+                lapse.apply(
                         "a standby took its place, and it does not follow that yet",
-                        Stream.concat(rejoin(id.value(), group).stream(), promotion.stream())
-                                .toList()));
+                        Stream.concat(rejoin(name, shard.groupId()).stream(), promotion.stream())
+                                .toList());
+            case PROMOTE ->
+                lapse.apply(
+                        successor + " took its place, and was removed since",
+                        promotion(name, guard, "Unless that successor was split or will be restored"));
+            case SET_ASIDE ->
+                lapse.apply(
+                        successor + " took its place, and was split since, so its halves take the writes",
+                        setAside(name));
+            case SET_ASIDE_OR_PROMOTE ->
+                lapse.apply(
+                        successor
+                                + " took the place of the shard that this one came from, and lacks what was written here",
+                        Stream.concat(
+                                        setAside(name).stream(),
+                                        promotion(name, guard, "If the successor is lost or outdated").stream())
+                                .toList());
+            default -> Optional.empty();
+        };
     }
 
     /** An arbiter has voted for the successor, and a failed rejoin may have left its ban. With either, the shard would take no writes. */
@@ -107,17 +155,13 @@ final class StandbyLapses {
                 promote);
     }
 
-    /** Nothing fences the halves of a split, so a promotion here would leave two writable sides. Nor can this shard follow them. */
-    private static Lapse replacedByHalves(ShardId id, Side successor) {
-        return new Lapse(
-                id,
-                "standby",
-                successor + " took its place, and was split since, so its halves take the writes",
-                List.of(
-                        run("standby", "rejoin", id.value(), "--save", "{file}", "--set-aside")
-                                .explained("Keep a copy of this shard. You can remove the shard afterwards."),
-                        giveUp("standby", "rejoin", id.value(), "--save", "{file}", "--set-aside", "--drop-files")
-                                .explained(WITHOUT_FILES)));
+    /** A half and a whole shard cannot follow each other. */
+    private static List<NextAction> setAside(String shard) {
+        return List.of(
+                run("standby", "rejoin", shard, "--save", "{file}", "--set-aside")
+                        .explained("Keep a copy of this shard. You can remove the shard afterwards."),
+                giveUp("standby", "rejoin", shard, "--save", "{file}", "--set-aside", "--drop-files")
+                        .explained(WITHOUT_FILES));
     }
 
     /** A former primary that has nothing to save is refused a rejoin, and only needs to be attached. */

@@ -6,7 +6,11 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Switchover;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
+import io.quorate.statemachine.lineage.core.ShardView;
+import io.quorate.statemachine.lineage.core.SideState;
+import io.quorate.statemachine.lineage.core.Successor;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -31,32 +35,38 @@ final class StandbyOperations {
     static Switchover promote(
             HostedShard shard, LogOps.Promote request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
+        ShardView view = new HostedView(shard);
         if (request.besides()) {
-            lineage.flatMap(keeper -> keeper.holdRestored(shard)).ifPresent(why -> {
+            lineage.flatMap(keeper -> keeper.holdRestored(view)).ifPresent(why -> {
                 throw new AdminException(LineageOperations.RESTORE_FENCED, why);
             });
         } else {
-            lineage.ifPresent(keeper -> keeper.record(shard));
-            lineage.flatMap(keeper -> keeper.objectionToPromotion(shard)).ifPresent(why -> {
+            lineage.ifPresent(keeper -> HostedView.ofAny(shard).ifPresent(keeper::record));
+            lineage.flatMap(keeper -> keeper.objectionToPromotion(view)).ifPresent(why -> {
                 throw new AdminException(
                         AdminError.REFUSED, "shard " + shard.descriptor().shard() + " cannot be promoted: " + why);
             });
         }
         Optional<PrimaryNews> primary = shard.shipping().primary();
-        Optional<String> halves = lineage.flatMap(keeper -> keeper.successorOf(shard))
+        Optional<String> halves = lineage.flatMap(
+                        keeper -> keeper.neighborsOf(view).successor())
                 .filter(successor -> !request.besides() && successor.split())
                 .map(successor -> successor.side()
-                        + " had taken its place, and was split; no half has answered, and nothing fences the halves");
+                        + " had taken its place, and was split; no half has answered, and "
+                        + (successor.halves() == Successor.Halves.FENCEABLE
+                                ? "the halves stop when they hear of this promotion"
+                                : "nothing fences the halves"));
         boolean diverged = shard.shipping().standing().diverged();
         boolean held = !request.besides()
-                && lineage.filter(keeper -> keeper.isHeld(shard)).isPresent();
+                && lineage.filter(keeper -> keeper.neighborsOf(view).state() == SideState.HELD)
+                        .isPresent();
         AppendOutcome outcome = (held
                         ? shard.shipping().promoteRestored(timeout)
                         : shard.shipping().promote(request.besides(), timeout))
                 .join();
         long lsn = VersionOperations.committed(outcome, "the standby was promoted");
         List<String> notCarriedOver = lineage.filter(keeper -> !request.besides())
-                .map(keeper -> keeper.promoted(shard))
+                .map(keeper -> keeper.promoted(view))
                 .orElse(List.of());
         return report(
                 shard,
@@ -67,8 +77,8 @@ final class StandbyOperations {
     }
 
     /**
-     * The ban is a record in the shard's own log, so each promotion is either before it or refused. A former primary with an arbiter needs
-     * none, because it gets no lease. A shard below feature level 8 can have none.
+     * The ban is a record in the shard's own log, so each promotion is either before it or refused. It takes the place of an arbiter's guard,
+     * because the arbiter still grants leases if another standby was promoted. A shard below feature level 8 can have none.
      */
     static AdminOperation.Empty banPromotion(HostedShard shard, Duration timeout) {
         VersionOperations.checkLeads(shard);
@@ -83,9 +93,14 @@ final class StandbyOperations {
                     AdminError.REFUSED,
                     "shard " + shard.descriptor().shard() + " was promoted or attached meanwhile; nothing was changed");
         }
-        if (standing.guard().isAbsent() && shard.status().versions().featureLevel() >= VersionSupport.FAILOVER) {
+        if (!standing.guard().forbidsPromotion()
+                && shard.status().versions().featureLevel() >= VersionSupport.FAILOVER) {
             VersionOperations.committed(
-                    shard.shipping().fencing().change(ShardGuard.BAN, timeout).join(), "its promotion was banned");
+                    shard.shipping()
+                            .fencing()
+                            .change(new ShardGuard.Swap(standing.guard(), ShardGuard.IN_DOUBT), timeout)
+                            .join(),
+                    "its promotion was banned");
         }
         return AdminOperation.EMPTY;
     }

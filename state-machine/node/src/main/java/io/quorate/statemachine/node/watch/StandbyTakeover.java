@@ -5,6 +5,7 @@ import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
+import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.node.ops.LossRecorder;
 import io.quorate.statemachine.node.ops.VersionOperations;
@@ -81,9 +82,9 @@ public final class StandbyTakeover implements AutoCloseable {
     /** Checks the host's shards until either is closed. */
     public void start(ShardHost host, LossRecorder losses, LineageKeeper lineage) {
         NodeExecutors threads = host.executors();
-        promoted = shard -> threads.workers().execute(() -> lineage.promotedItself(shard));
-        askPrimary = lineage::askBeforeTakeover;
-        mustYield = lineage::mustYield;
+        promoted = shard -> threads.workers().execute(() -> lineage.promotedItself(new HostedView(shard)));
+        askPrimary = shard -> lineage.askBeforeTakeover(new HostedView(shard));
+        mustYield = shard -> !lineage.neighborsOf(new HostedView(shard)).state().mayPromoteItself();
         String name = "the look after silent primaries";
         PeriodicWork.handOff(
                 threads.scheduler(),

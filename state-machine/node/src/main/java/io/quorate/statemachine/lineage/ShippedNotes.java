@@ -1,0 +1,93 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.core.Family.Attachment;
+import io.quorate.statemachine.lineage.core.FamilyNote;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.service.ShipService;
+import io.quorate.statemachine.ship.NoteLink;
+import io.quorate.statemachine.ship.ShipTarget;
+import io.quorate.statemachine.ship.StandbyShippers;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.LogHistory;
+import io.quorate.wal.ship.ShipAnswer;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries {@link FamilyNotes} as JSON on the connections of shipped logs. Thread-safe; blocking. */
+public final class ShippedNotes implements ShipService.Notes, StandbyShippers.Introductions {
+    private static final Logger log = LoggerFactory.getLogger(ShippedNotes.class);
+
+    private final FamilyNotes notes;
+
+    ShippedNotes(FamilyNotes notes) {
+        this.notes = notes;
+    }
+
+    static LineagePort.Reply replyOf(NoteLink.Reply reply) {
+        Optional<FamilyNote.Answer> answer = Optional.empty();
+        try {
+            if (reply.outcome() == NoteLink.Outcome.ANSWERED) {
+                answer = Optional.of(LineageFile.parse(reply.text(), FamilyNote.Answer.class));
+            }
+        } catch (AdminException e) {
+            log.warn("another cluster's answer about a shard's lineage cannot be read: {}", e.getMessage());
+        }
+        return new LineagePort.Reply(reply.outcome(), answer, reply.text());
+    }
+
+    @Override
+    public BooleanSupplier introduce(
+            HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+        boolean awaited = primary.slots().stream()
+                .anyMatch(status ->
+                        status.slot().name().equals(slot) && status.slot().awaited());
+        HostedView view = new HostedView(primary);
+        return notes.introduce(
+                view,
+                slot,
+                view.receiverOf(target),
+                awaited,
+                (shard, note) -> replyOf(ask.apply(LineageFile.print(note))));
+    }
+
+    @Override
+    public boolean mayBeCopy(
+            HostedShard primary, LogHistory receiver, Lsn slotPosition, Function<String, NoteLink.Reply> ask) {
+        return notes.mayBeCopy(
+                new HostedView(primary), receiver, slotPosition, note -> replyOf(ask.apply(LineageFile.print(note))));
+    }
+
+    @Override
+    public ShipAnswer answer(ShardId shard, String json) {
+        FamilyNote note;
+        try {
+            note = LineageFile.parse(json, FamilyNote.class);
+            note.family().links().forEach(link -> check(link.attachment()));
+            note.attachment().ifPresent(ShippedNotes::check);
+        } catch (AdminException | IllegalArgumentException e) {
+            return ShipAnswer.refused(RejectReason.INVALID, "malformed note of lineage: " + e.getMessage());
+        }
+        LineagePort.Reply reply = notes.answer(shard, note);
+        return switch (reply.outcome()) {
+            case ANSWERED -> NoteLink.answer(LineageFile.print(reply.answer().orElseThrow()));
+            case REFUSED -> ShipAnswer.refused(RejectReason.INVALID, reply.text());
+            case UNREACHABLE -> ShipAnswer.refused(RejectReason.UNAVAILABLE, reply.text());
+        };
+    }
+
+    private static void check(Attachment attachment) {
+        new ShipTarget(attachment.addresses(), Optional.empty(), Compression.NONE);
+    }
+
+    @Override
+    public LogHistory lastPromotion(ShardId shard) {
+        return notes.lastPromotion(shard);
+    }
+}

@@ -1,0 +1,165 @@
+package io.quorate.statemachine.lineage.core;
+
+import io.quorate.statemachine.lineage.core.Family.Presence;
+import io.quorate.statemachine.lineage.core.Family.Promotion;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.LogHistory;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Records the state of a node's replicas in their families. */
+record Recorder(SiteView site, Moment now) {
+    private Side sideOf(ShardId shard) {
+        return new Side(site.cluster(), shard);
+    }
+
+    /** Records all that this node knows of one log. A local successor comes first, so that its promotion has one stamp in both families. */
+    LineageState observe(LineageState state) {
+        LineageState next = state;
+        for (ShardId shard : state.families().keySet()) {
+            next = withSuccessorsOf(next, shard);
+        }
+        for (ShardId shard : state.families().keySet()) {
+            Family known = next.family(shard);
+            Family family = withRemovals(new LocalLog(next, site)
+                    .led(shard)
+                    .map(it -> recorded(known, it))
+                    .orElse(known));
+            // Only one node updates the addresses, because the address books of two may differ for a while.
+            boolean updates = family.siteOf(sideOf(shard)).isPresent() && site.leadsMetadata();
+            next = next.with(shard, updates ? withAddresses(family, shard) : family);
+        }
+        return next;
+    }
+
+    /** Adds a replica's role. A follower, or a leader that is still replaying its log, may lag, so its word does not end a guard. */
+    Family recorded(Family family, ShardView replica) {
+        FamilyMember member = replica.member();
+        long nowMillis = now.wallMillis();
+        Family next = family;
+        if (replica.isReady()) {
+            next = member.recordIn(new ArbiterLoss(member, family).recorded(nowMillis), nowMillis);
+            next = member.standby() ? next : withPrimary(next, member, replica);
+        } else if (member.guard().needsLease() || !member.wasGuarded(family) || member.standby() && replica.leads()) {
+            next = member.recordIn(family, nowMillis);
+        }
+        return withSite(next, member.side().shard());
+    }
+
+    private Family withPrimary(Family family, FamilyMember member, ShardView replica) {
+        Set<ShardId> local = replica.receivers().stream()
+                .filter(receiver -> !receiver.shard().equals(member.side().shard()))
+                .filter(receiver -> !Collections.disjoint(receiver.addresses(), site.addresses()))
+                .map(Receiver::shard)
+                .collect(Collectors.toSet());
+        Family next =
+                new Declarations(member, family).withPrimary(replica.voters(), replica.hasFiles(), now.wallMillis());
+        return new Declarations(member, next).withLocalStandbys(local, now.wallMillis());
+    }
+
+    /** Makes this cluster a side of the family, if it is none yet. */
+    Family withSite(Family family, ShardId shard) {
+        return family.siteOf(sideOf(shard)).isPresent() ? family : withAddresses(family, shard);
+    }
+
+    private Family withAddresses(Family family, ShardId shard) {
+        Family.Site own = new Family.Site(sideOf(shard), family.nextStamp(now.wallMillis()), site.addresses());
+        return family.siteOf(own.side()).map(Family.Site::addresses).equals(Optional.of(own.addresses()))
+                ? family
+                : family.with(own);
+    }
+
+    private Family withRemovals(Family family) {
+        return family.presences().stream()
+                .map(Presence::side)
+                .filter(side -> side.cluster().equals(site.cluster()))
+                .reduce(family, (next, side) -> next.withRemoval(side, site.removedUpTo(side.shard())), Family::merge);
+    }
+
+    private LineageState withSuccessorsOf(LineageState state, ShardId shard) {
+        if (state.family(shard).siteOf(sideOf(shard)).isEmpty()) {
+            return state;
+        }
+        LineageState next = state;
+        for (ShardView successor : new LocalLog(state, site).writableSuccessorsOf(shard)) {
+            if (successor.leads() && !successor.member().side().shard().equals(shard)) {
+                next = withSuccessor(next, shard, successor);
+            }
+        }
+        return next;
+    }
+
+    /**
+     * Gives a local successor a family, even if it has no standby, so that its restored copies and their successors stay in touch with it. A
+     * backup of release 0.4 has no such family, so a cluster that has restored one adds the original.
+     */
+    private LineageState withSuccessor(LineageState state, ShardId predecessor, ShardView successor) {
+        FamilyMember member = successor.member();
+        ShardId shard = member.side().shard();
+        Family family = state.family(predecessor);
+        LineageState next = state;
+        if (new Endings(family).splits().stream().anyMatch(Endings.Split::isFenceable)) {
+            next = next.with(predecessor, withPresenceOf(family, member));
+        }
+        Neighbors neighbors = new Neighbors(member, next.families());
+        if (neighbors.unpublishedPromotion(family).isPresent()
+                && neighbors.predecessorIn(predecessor).isPresent()) {
+            next = published(next, List.of(predecessor), successor);
+        }
+        if (state.families().containsKey(shard)) {
+            return next;
+        }
+        return next.with(
+                shard,
+                new LocalLog(state, site)
+                        .endedSidesOf(predecessor).stream()
+                                .filter(side -> !side.cluster().equals(site.cluster())
+                                        && new Endings(family).isSuccessorOf(side, member.history()))
+                                .flatMap(side -> family.siteOf(side).stream())
+                                .map(original -> new Family.Site(
+                                        new Side(original.side().cluster(), shard), 0, original.addresses()))
+                                .reduce(recorded(next.family(shard), successor), Family::with, Family::merge));
+    }
+
+    /** The presence tells {@link Branches} whose groups these are. Its stamp is 0, so that the one from the shard's own family prevails. */
+    static Family withPresenceOf(Family family, FamilyMember member) {
+        return family.presenceOf(member.side())
+                        .filter(known -> known.generation() >= member.generation())
+                        .isPresent()
+                ? family
+                : family.with(
+                        new Presence(member.side(), member.generation(), 0, false, false, member.generation() - 1));
+    }
+
+    /**
+     * Adds the last promotion of a local successor to its own family and to those of its predecessors, whose rivals it then fences. One that
+     * has all its predecessor's keys also joins that family, so it stays in touch with the other sides whatever becomes of the predecessor.
+     */
+    LineageState published(LineageState state, List<ShardId> predecessors, ShardView successor) {
+        FamilyMember member = successor.member();
+        ShardId shard = member.side().shard();
+        Family own = state.family(shard);
+        Optional<LogHistory> history = member.lastPromotion(own);
+        if (history.isEmpty() || predecessors.isEmpty() || own.isDetached(member.side())) {
+            return state;
+        }
+        long stamp = state.families().values().stream()
+                .mapToLong(it -> it.nextStamp(now.wallMillis()))
+                .max()
+                .orElseThrow();
+        Promotion promotion = own.promotionOf(member.side())
+                .filter(known -> known.history().equals(history.get()))
+                .orElse(new Promotion(member.side(), member.generation(), history.get(), stamp));
+        LineageState next = state;
+        for (ShardId predecessor : predecessors) {
+            Family family = member.withPromotion(withPresenceOf(state.family(predecessor), member), promotion);
+            boolean whole = !new Endings(family).isOfAnyHalf(member.history());
+            next = next.with(predecessor, whole ? withSite(family, shard) : family);
+            own = whole ? own.merge(next.family(predecessor)) : own;
+        }
+        return next.with(shard, recorded(own.with(promotion), successor));
+    }
+}

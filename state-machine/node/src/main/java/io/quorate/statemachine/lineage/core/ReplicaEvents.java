@@ -1,0 +1,113 @@
+package io.quorate.statemachine.lineage.core;
+
+import io.quorate.statemachine.lineage.core.Family.Link;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.LogHistory;
+import java.util.List;
+
+/** The transitions for what commands and senders report of a replica. */
+record ReplicaEvents(LineageState state, SiteView site, Moment now) {
+    LineageState apply(LineageEvent.OfReplica event) {
+        ShardView replica = event.replica();
+        FamilyMember member = replica.member();
+        ShardId shard = member.side().shard();
+        if (event instanceof LineageEvent.Promoted promoted) {
+            return promoted(replica, promoted.itself());
+        } else if (event instanceof LineageEvent.GivenUp givenUp) {
+            return givenUp(member, givenUp.name());
+        }
+        // A guard needs a family even if the standby's release keeps none.
+        return state.families().containsKey(shard) || member.guard().needsLease()
+                ? state.with(shard, change(event, member, state.family(shard)))
+                : state;
+    }
+
+    private Family change(LineageEvent.OfReplica event, FamilyMember member, Family family) {
+        Recorder recorder = new Recorder(site, now);
+        if (event instanceof LineageEvent.Seen) {
+            return recorder.recorded(family, event.replica());
+        } else if (event instanceof LineageEvent.SlotDropped dropped) {
+            return member.detach(recorder.recorded(family, event.replica()), dropped.slot());
+        } else if (event instanceof LineageEvent.ReplacedLocally replaced) {
+            return new Endings(family).withReplacement(member.side(), replaced.successor(), now.wallMillis());
+        } else if (event instanceof LineageEvent.Held) {
+            return recorder.withSite(
+                    member.withPresence(family, true, now.wallMillis()),
+                    member.side().shard());
+        } else if (event instanceof LineageEvent.ArbiterRemoved) {
+            return new ArbiterLoss(member, family).removed(now.wallMillis());
+        }
+        throw new AssertionError("unhandled: " + event);
+    }
+
+    /** A standby that promotes itself replaces its primary even if the notice of a detachment was arriving. */
+    private LineageState promoted(ShardView replica, boolean itself) {
+        FamilyMember member = replica.member();
+        ShardId shard = member.side().shard();
+        Recorder recorder = new Recorder(site, now);
+        LineageState replaced = withReplacement(overruling(member), member);
+        Neighbors neighbors = new Neighbors(member, replaced.families());
+        List<ShardId> predecessors = neighbors.predecessors().stream()
+                .filter(it -> neighbors.predecessorIn(it).isPresent())
+                .toList();
+        LineageState next = recorder.published(replaced, predecessors, replica);
+        if (!next.families().containsKey(shard)) {
+            return next;
+        }
+        Family family = next.family(shard);
+        return next.with(
+                shard, recorder.recorded(itself ? member.takeOver(family, now.wallMillis()) : family, replica));
+    }
+
+    /** The former primary may be down, so its successor records the replacement in its place. */
+    private LineageState withReplacement(LineageState known, FamilyMember member) {
+        Neighbors neighbors = new Neighbors(member, known.families());
+        return neighbors
+                .localPrimary()
+                .filter(primary -> !new Endings(known.family(primary.shard())).isSuccessorOf(primary, member.history()))
+                .flatMap(primary -> member.lastPromotion(neighbors.own())
+                        .map(history -> known.with(
+                                primary.shard(),
+                                new Endings(known.family(primary.shard()))
+                                        .withReplacement(primary, history, now.wallMillis()))))
+                .orElse(known);
+    }
+
+    /** A standby of a split shard looks like a half. If it is promoted although the halves are fenced, it replaces that shard instead. */
+    private LineageState overruling(FamilyMember member) {
+        LineageState next = state;
+        LogHistory history = member.history();
+        for (ShardId shard : new Neighbors(member, state.families()).predecessors()) {
+            Family family = Recorder.withPresenceOf(state.family(shard), member);
+            Side side = new Side(site.cluster(), shard);
+            Endings endings = new Endings(family);
+            if (endings.splitsOf(side)
+                            .anyMatch(split -> split.isFenceable()
+                                    && split.timelines() == history.life()
+                                    && endings.isHalf(split, history))
+                    && new Neighbors(member, state.with(shard, family).families())
+                            .predecessorIn(shard)
+                            .isPresent()
+                    && new Claims(member, family, side).winner().isPresent()) {
+                Family whole = family.declare(member.side(), Fact.Whole.of(history), now.wallMillis());
+                next = next.with(shard, new Endings(whole).withReplacement(side, history, now.wallMillis()));
+            }
+        }
+        return next;
+    }
+
+    private LineageState givenUp(FamilyMember member, String name) {
+        LineageState next = state;
+        for (ShardId shard : new LocalLog(state, site).familiesNaming(member, name)) {
+            Family family = state.family(shard);
+            // The link stays as it is, because this shard may be a restored copy, and the standby may still follow its
+            // original.
+            long stamp = new Declarations(member, family)
+                    .linkNamed(name)
+                    .map(Link::stamp)
+                    .orElse(LocalLog.FOREIGN_STAMP);
+            next = next.with(shard, family.declare(member.side(), new Fact.GivenUp(name, stamp), now.wallMillis()));
+        }
+        return next;
+    }
+}
