@@ -14,6 +14,10 @@ import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.NodeSpaces;
 import io.quorate.statemachine.lineage.SavedFamily;
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.ShardRole;
+import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
@@ -35,6 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Restores a backup. It first checks the cluster and reads the whole backup, and only then changes anything. */
 final class BackupRestore {
@@ -236,19 +241,28 @@ final class BackupRestore {
     }
 
     /** This precedes the shards, which ask their standbys and successors before they take writes. */
-    private void restoreLineage(Set<ShardId> existing) {
+    private void restoreLineage(Set<ShardId> existing) throws IOException {
+        if (scope.isCopy()) {
+            return;
+        }
         List<SavedFamily> families = backup.manifest().lineage().stream()
                 .filter(saved -> !existing.contains(saved.key().shard()))
                 .filter(saved ->
                         scope.isWhole() || options.shards().contains(saved.key().shard()))
-                .toList();
-        if (scope.isCopy() || families.isEmpty()) {
+                .collect(Collectors.toCollection(ArrayList::new));
+        for (SavedShard saved : scope.shards()) {
+            if (!existing.contains(saved.name())) {
+                standInForFamily(saved).ifPresent(families::add);
+            }
+        }
+        if (families.isEmpty()) {
             return;
         }
         try {
             calls.onMetadata(
                     LineageOperations.ADOPT,
-                    new LineageOperations.Adopt(backup.manifest().cluster(), families));
+                    new LineageOperations.Adopt(backup.manifest().cluster(), families),
+                    calls.deadline() + LineageOperations.ADOPTION.toNanos());
         } catch (AdminException e) {
             if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
@@ -256,6 +270,26 @@ final class BackupRestore {
             report.warn(
                     "the nodes run release 0.3, and cannot ask whether a standby was promoted; check that yourself");
         }
+    }
+
+    /** A primary of another cluster that has no family is found at the addresses of the backup's shards. */
+    private Optional<SavedFamily> standInForFamily(SavedShard saved) throws IOException {
+        BackupManifest manifest = backup.manifest();
+        if (saved.standby()
+                || saved.state().isEmpty()
+                || saved.descriptor().consensus().isMultiMaster()
+                || RestoredProtection.hasFamily(manifest, saved)
+                || manifest.cluster().equals(admin.cluster().orElseThrow())) {
+            return Optional.empty();
+        }
+        List<String> addresses = Stream.concat(Stream.of(saved), manifest.shards().stream())
+                .flatMap(shard -> shard.descriptor().peers().stream())
+                .map(Peer::address)
+                .toList();
+        Family site = SavedFamily.siteOf(new Side(manifest.cluster(), saved.name()), addresses);
+        return FamilyKey.of(
+                        saved.name(), backup.open(saved, bytes -> {}).manifest().history())
+                .map(key -> new SavedFamily(key, site, ShardRole.PRIMARY));
     }
 
     private void verify(List<RestoredShard> shards, Runnable giveUp) {

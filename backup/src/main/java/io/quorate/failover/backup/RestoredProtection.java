@@ -46,13 +46,11 @@ record RestoredProtection(
         }
     }
 
-    /** Keeps a promotion or a split of an independent copy from stopping its original. With a family, the original has been asked already. */
+    /** Keeps a promotion or a split of an independent copy from stopping its original. The original of a primary, or of a shard with a family, has been asked already. */
     void separateFrom(BackupManifest backup) {
         ClusterId origin = backup.cluster();
         boolean independent = scope.isCopy();
-        boolean hasFamily = backup.lineage().stream()
-                .anyMatch(family -> family.key().shard().equals(saved.name()) && family.role() != ShardRole.NONE);
-        if (!independent && hasFamily
+        if (!independent && (hasFamily(backup, saved) || !saved.standby())
                 || saved.state().isEmpty()
                 || saved.descriptor().consensus().isMultiMaster()
                 || admin.cluster().equals(Optional.of(origin))
@@ -72,6 +70,11 @@ record RestoredProtection(
                 throw e;
             }
         }
+    }
+
+    static boolean hasFamily(BackupManifest backup, SavedShard saved) {
+        return backup.lineage().stream()
+                .anyMatch(family -> family.key().shard().equals(saved.name()) && family.role() != ShardRole.NONE);
     }
 
     void reportArchives() {

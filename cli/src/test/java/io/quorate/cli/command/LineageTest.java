@@ -236,6 +236,7 @@ class LineageTest {
 
     @Test
     void aBackupInAnotherClusterIsACopyWhileItsOriginalServesAndFencedOnceThatIsSuperseded() throws IOException {
+        String fromArchive = archive("s");
         nodes.run("backup create " + directory.resolve("backups") + atA);
         start("c");
         nodes.run("init --voters 1" + atC);
@@ -248,6 +249,11 @@ class LineageTest {
         String atD = " --server " + addresses.get(3);
         nodes.run("init --voters 1" + atD);
         assertRestoredFenced("was promoted in its place", "shards remove s", atD);
+        nodes.run("shards remove s --yes" + atD);
+        assertThat(nodes.expect(ExitCode.PARTLY, fromArchive + atD).err()).contains("was promoted in its place");
+        nodes.run("shards remove s --yes" + atD);
+        nodes.run(fromArchive + " --independent" + atD);
+        nodes.run("kv put s second copy" + atD);
         nodes.run("kv put s second successor" + atB);
 
         nodes.run("shards remove s --yes" + atC);
@@ -257,19 +263,31 @@ class LineageTest {
 
     @Test
     void aShardThatWasRestoredElsewhereAndItsReturningOriginalAreReportedUntilOneIsDemoted() throws IOException {
+        nodes.run("shards create plain --replicas 1" + atA);
+        nodes.run("kv put plain first written" + atA);
         nodes.run("backup create " + directory.resolve("backups") + atA);
-        nodes.stop("a");
+        nodes.run("shards create archived --replicas 1" + atA);
+        nodes.run("shards create drill --replicas 1" + atA);
+        String fromArchive = archive("archived");
         start("c");
         nodes.run("init --voters 1" + atC);
+        nodes.run(archive("drill") + atC);
+        nodes.stop("a");
         nodes.run(restore + atC);
+        nodes.run(fromArchive + atC);
         giveUpTheStandby(atC);
 
         start("a");
 
         for (String at : List.of(atA, atC)) {
             await().atMost(LocalCluster.TIMEOUT)
-                    .untilAsserted(() ->
-                            assertThat(nodes.attempt("status" + at).out()).contains("two_sides", "also takes writes"));
+                    .untilAsserted(() -> assertThat(nodes.attempt("status" + at).out())
+                            .contains("two_sides", "also takes writes")
+                            .contains("shard s of", "shard plain of", "shard archived of")
+                            .doesNotContain("shard drill of"));
+        }
+        for (String shard : List.of("plain", "archived")) {
+            nodes.run("standby demote " + shard + " --yes" + atA);
         }
         // The outdated original is split, which must not stop the restored shard.
         nodes.run("standby detach s --yes" + atA);
@@ -282,6 +300,17 @@ class LineageTest {
         nodes.run("standby demote s-a --yes" + atA);
         nodes.run("standby demote s-b --yes" + atA);
         nodes.eventually("status" + atC);
+    }
+
+    /** Archives a shard of node a, and returns the command that restores it under its name. */
+    private String archive(String shard) {
+        Path place = directory.resolve("archive-" + shard);
+        nodes.run("kv put " + shard + " archived written" + atA);
+        nodes.run("archive start " + shard + " " + place + atA);
+        await().atMost(LocalCluster.TIMEOUT)
+                .until(() ->
+                        CommandRun.of("archive", "verify", place.toString()).status() == 0);
+        return "restore " + shard + " --replicas 1 --archive " + place;
     }
 
     @Test

@@ -378,6 +378,35 @@ public final class Archive {
         notes().startingWith(ArchiveNotes.ENDED).forEach(this::remove);
     }
 
+    /**
+     * Replaces the note of where the archived shard runs, and returns its number.
+     *
+     * @throws IOException also if another writer has changed the archive
+     */
+    public long noteOrigin(Bytes content) throws IOException {
+        ArchiveNotes before = new ArchiveNotes(listCurrent());
+        long number = before.newestOrigin() + 1;
+        if (!store.putIfAbsent(ArchiveNotes.ORIGIN + number, content)) {
+            throw new IOException("another writer has changed " + store);
+        }
+        before.startingWith(ArchiveNotes.ORIGIN).forEach(this::remove);
+        return number;
+    }
+
+    /** Returns what {@link #noteOrigin} wrote last. Release 0.5 and earlier wrote nothing. */
+    public Optional<Bytes> origin() throws IOException {
+        try {
+            return newestOrigin();
+        } catch (NoSuchFileException replacedMeanwhile) {
+            return newestOrigin();
+        }
+    }
+
+    private Optional<Bytes> newestOrigin() throws IOException {
+        long number = notes().newestOrigin();
+        return number == 0 ? Optional.empty() : Optional.of(store.get(ArchiveNotes.ORIGIN + number));
+    }
+
     /** Notes that the archive once had entries after its present end. */
     public void noteLostEnd() throws IOException {
         store.putIfAbsent(ArchiveNotes.lost(manifest.end().next()), Bytes.EMPTY);

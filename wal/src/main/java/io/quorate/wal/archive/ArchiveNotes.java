@@ -10,14 +10,15 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Facts about an archive that its manifest does not hold. As in a place of backups, each is an empty object, so one listing reads them all,
- * and earlier releases can still read the manifest. Pure.
+ * Facts about an archive that its manifest does not hold. As in a place of backups, each but the origin is an empty object, so one listing
+ * reads them all, and earlier releases can still read the manifest. Pure.
  *
  * <pre>
  * archive1.ended.LSN.MILLIS   archiving ended in order; the entries up to LSN have every write up to that wall time
  * archive1.damaged.PIECE      a check of the piece has failed; its name has dots for slashes
  * archive1.lost.LSN           the archive once had this entry, and was then found to end before it
  * archive1.read.MILLIS        a leader finished reading all pieces at that time
+ * archive1.origin.NUMBER      its content says where the archived shard runs; the highest number counts
  * </pre>
  *
  * @param names of objects; those of other objects than notes are left out
@@ -27,6 +28,7 @@ public record ArchiveNotes(List<String> names) {
     static final String ENDED = PREFIX + "ended.";
     static final String DAMAGED = PREFIX + "damaged.";
     static final String READ = PREFIX + "read.";
+    static final String ORIGIN = PREFIX + "origin.";
     private static final String LOST = PREFIX + "lost.";
 
     public ArchiveNotes {
@@ -55,6 +57,11 @@ public record ArchiveNotes(List<String> names) {
     /** Returns whether the last check of a piece has failed. */
     public boolean isDamaged(ArchivePiece piece) {
         return names.contains(damaged(piece));
+    }
+
+    /** Returns the number of the newest origin, or 0 if there is none. */
+    public long newestOrigin() {
+        return numbersAfter(ORIGIN).max(Long::compare).orElse(0L);
     }
 
     List<Long> lostEntries() {

@@ -34,10 +34,18 @@ class ArchiveNotesTest {
 
     @Test
     void notesOfVersionOneAreReadAndOthersIgnored() {
-        ArchiveNotes notes =
-                new ArchiveNotes(List.of(ENDED, DAMAGED, LOST, READ, "archive2.lost.7", "archive1.lost.x"));
+        ArchiveNotes notes = new ArchiveNotes(List.of(
+                ENDED,
+                DAMAGED,
+                LOST,
+                READ,
+                "archive2.lost.7",
+                "archive1.lost.x",
+                "archive1.origin.10",
+                "archive1.origin.9"));
 
         assertThat(notes.isDamaged(PIECE)).isTrue();
+        assertThat(notes.newestOrigin()).isEqualTo(10);
         assertThat(notes.lostEntries()).containsExactly(41L);
         assertThat(notes.lastReadMillis()).contains(1_798_761_605_000L);
     }

@@ -126,6 +126,12 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     @Mixin
     private EngineOptions engine;
 
+    @Option(
+            names = "--independent",
+            description =
+                    "In another cluster, restore a test copy that has no tie to the original's standbys and successors.")
+    private boolean independent;
+
     @Option(names = "--resume", description = "Continue an interrupted restore.")
     private boolean resume;
 
@@ -165,6 +171,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
 
     private void abort() {
         if (resume
+                || independent
                 || Stream.of(place, snapshot, files, application, applyVersion, lsn, time)
                         .anyMatch(Objects::nonNull)) {
             throw new CommandFailure(ExitCode.USAGE, "--abort takes only the shard, and no source or --resume");
@@ -185,13 +192,15 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         if (files != null) {
             return RestoreProgress.ofFiles(files, application, applyVersion == null ? 1 : applyVersion);
         }
-        if (snapshot != null) {
-            return List.of("--snapshot", "{snapshot}"); // Every reader sees the status, so it names no striped file.
-        }
-        List<String> words = new ArrayList<>(List.of("--archive", ArchiveOptions.forNodes(place)));
+        // Every reader sees the status, so it names no striped file.
+        List<String> words = new ArrayList<>(
+                snapshot != null
+                        ? List.of("--snapshot", "{snapshot}")
+                        : List.of("--archive", ArchiveOptions.forNodes(place)));
         words.addAll(lsn == null ? List.of() : List.of("--to-lsn", lsn.toString()));
         words.addAll(time == null ? List.of() : List.of("--to-time", time.toString()));
-        words.addAll(archive.toRepeat());
+        words.addAll(snapshot == null ? archive.toRepeat() : List.of());
+        words.addAll(independent ? List.of("--independent") : List.of());
         return words;
     }
 
@@ -203,6 +212,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
             throw new CommandFailure(
                     ExitCode.USAGE,
                     "--files and --application need each other, and exclude --archive, --snapshot, --to-lsn and --to-time");
+        }
+        if (independent) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--independent goes with --archive or --snapshot, because files have no original");
         }
         try {
             return FileImport.run(
@@ -276,7 +289,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                 ? Stream.concat(omissions(from.manifest()).stream(), shortfalls.stream())
                         .toList()
                 : List.of();
-        return withAdmin(admin -> restore(new ShardRestore(admin, from, forNodes, until, progress(from, until))));
+        return withAdmin(admin -> {
+            ShardRestore restore = new ShardRestore(admin, from, forNodes, until, progress(from, until));
+            return restore(independent ? restore.independent() : restore, from.manifest());
+        });
     }
 
     /** An archive or a snapshot does not record what else its shard had, so these hold for every restore. */
@@ -285,10 +301,17 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         return List.of(
                 source + " carries over none of the standbys, slots and striped files of shard " + manifest.shard()
                         + ", nor its arbiter, its tiering policy or its cluster's backup schedule; set up again those that it had",
-                "shard " + shard() + " is not archived; run 'quorate archive start' with a new place if it should be",
-                source + " does not tell whether the original shard " + manifest.shard()
+                "shard " + shard() + " is not archived; run 'quorate archive start' with a new place if it should be");
+    }
+
+    private void warnOfOriginal(ShardRestore restore, ArchiveManifest manifest) {
+        String warning = restore.warning()
+                .orElse((snapshot == null ? "the archive" : "the snapshot")
+                        + " does not tell whether the original shard " + manifest.shard()
                         + " still takes writes, or a standby has taken its place, and this restore stops neither; check"
                         + " both before you move its clients");
+        warnings = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
+        output().note("warning: " + warning);
     }
 
     private boolean exists(ClusterAdmin admin) {
@@ -311,7 +334,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         };
     }
 
-    private Restored restore(ShardRestore restore) {
+    private Restored restore(ShardRestore restore, ArchiveManifest manifest) {
         ShardRecord reserved = restore.reserve(shard(), nodes, replicas, engine.consensus(), source());
         try {
             restore.load(reserved);
@@ -324,7 +347,11 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         }
         warnings.forEach(warning -> output().note("warning: " + warning));
         try {
-            return restore.open(reserved);
+            Restored done = restore.open(reserved);
+            if (files == null) {
+                warnOfOriginal(restore, manifest);
+            }
+            return done;
         } catch (IOException | AdminException e) {
             if (e instanceof AdminException held && held.error().equals(LineageOperations.RESTORE_FENCED)) {
                 throw new CommandFailure(ExitCode.PARTLY, e.getMessage(), e);

@@ -8,6 +8,7 @@ import io.quorate.wal.archive.ArchiveManifest;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ReadAllowance;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,11 +23,13 @@ final class ArchiveUpkeep {
     private final String name;
     private final ArchiveTarget target;
     private final ArchiveAudit audit;
+    private final OriginWriter origin;
     private volatile Optional<ArchiveDamage> damage = Optional.empty();
     private long nextRepairNanos = System.nanoTime();
     private boolean toldOfStrays;
 
-    ArchiveUpkeep(String name, ArchiveTarget target, ReadAllowance allowance) {
+    ArchiveUpkeep(String name, ArchiveTarget target, ReadAllowance allowance, OriginWriter origin) {
+        this.origin = origin;
         this.name = name;
         this.target = target;
         this.audit = new ArchiveAudit(target.flush(), allowance, System::currentTimeMillis);
@@ -39,6 +42,8 @@ final class ArchiveUpkeep {
 
     void open(Archive archive) throws IOException {
         audit.open(archive);
+        origin.listed(audit.notes());
+        origin.update(archive);
         publish(archive.manifest());
     }
 
@@ -53,10 +58,20 @@ final class ArchiveUpkeep {
         if (lists) {
             config.checkArchivePlace(target.place());
             audit.list(archive);
+            origin.listed(audit.notes());
+        }
+        if (origin.isDue()) {
+            origin.update(archive);
         }
         if (audit.read(archive) || lists) {
             publish(archive.manifest());
         }
+    }
+
+    /** Notes an orderly end, after the last change of the origin. */
+    void end(Archive archive, Instant time) throws IOException {
+        origin.update(archive);
+        archive.noteEnd(time);
     }
 
     /** Updates {@link #damage} after the manifest has changed. */

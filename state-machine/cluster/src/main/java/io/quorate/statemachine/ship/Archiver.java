@@ -102,7 +102,11 @@ final class Archiver extends RetryingSender {
         this.backlog = new ArchiveBacklog(source, target.maxBacklogBytes());
         this.config = config;
         this.node = node;
-        this.upkeep = new ArchiveUpkeep(source.name(), target, node.allowance);
+        this.upkeep = new ArchiveUpkeep(
+                source.name(),
+                target,
+                node.allowance,
+                new OriginWriter(source.name(), () -> node.originOf(source.shard())));
     }
 
     @Override
@@ -241,7 +245,7 @@ final class Archiver extends RetryingSender {
     private void noteEnd(Archive archive) throws IOException {
         ArchiveManifest manifest = archive.manifest();
         Instant last = manifest.times().of(manifest.end(), manifest.endMillis());
-        archive.noteEnd(readUpTo.isAfter(last) ? readUpTo : last);
+        upkeep.end(archive, readUpTo.isAfter(last) ? readUpTo : last);
         endNoted = true;
         requests.endNoted();
     }

@@ -8,6 +8,7 @@ import io.quorate.wal.archive.ArchiveDamage;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.ReadAllowance;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
@@ -50,6 +51,7 @@ public final class RunningArchives {
     private final Map<UUID, Long> holds = new ConcurrentHashMap<>();
 
     private volatile BiPredicate<HostedShard, LogHistory> isSeparate = (shard, history) -> false;
+    private volatile Function<HostedShard, Optional<Bytes>> origins = shard -> Optional.empty();
 
     /** @param starter returns the archiver of an active slot, and starts it if it is not running yet */
     RunningArchives(Function<SlotSource, Optional<Archiver>> starter) {
@@ -59,6 +61,15 @@ public final class RunningArchives {
     /** Sets what tells whether a shard is an independent copy of a log, and so not its successor. */
     public void recognizeCopiesWith(BiPredicate<HostedShard, LogHistory> test) {
         isSeparate = test;
+    }
+
+    /** Sets what tells a restore in another cluster where a shard runs. It must be quick. */
+    public void describeOriginsWith(Function<HostedShard, Optional<Bytes>> describe) {
+        origins = describe;
+    }
+
+    Optional<Bytes> originOf(HostedShard shard) {
+        return origins.apply(shard);
     }
 
     ArchiveOwner ownerOf(HostedShard shard) {

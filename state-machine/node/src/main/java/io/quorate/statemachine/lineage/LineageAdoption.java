@@ -1,17 +1,20 @@
 package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.lineage.core.FamilyKey;
+import io.quorate.statemachine.lineage.core.FamilyMember;
 import io.quorate.statemachine.lineage.core.LineageEvent;
 import io.quorate.statemachine.lineage.core.Partner;
 import io.quorate.statemachine.lineage.core.ShardRole;
 import io.quorate.statemachine.lineage.core.ShardView;
 import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.topology.ClusterId;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
 
 /** Decides whether restored shards join their originals' families, or become independent copies. Thread-safe. */
@@ -24,31 +27,68 @@ public final class LineageAdoption {
         this.runner = runner;
     }
 
+    /** Returns what the archive of a replica tells a restore. It is quick, and gives the shard no family. */
+    public Optional<ArchiveOrigin> originOf(ShardView replica) {
+        FamilyMember member = replica.member();
+        // A former primary no longer serves, even if it answers.
+        ShardRole role = member.standby() && !member.replaced() ? ShardRole.STANDBY : ShardRole.PRIMARY;
+        return member.key()
+                .map(key -> new ArchiveOrigin(
+                        runner.port.cluster(),
+                        new SavedFamily(
+                                key,
+                                SavedFamily.siteOf(member.side(), runner.port.addresses())
+                                        .merge(runner.store.get(key)),
+                                role)));
+    }
+
     /**
-     * Takes over the families of a backup. A shard whose original still serves as it did then becomes an independent copy. Blocking.
+     * Takes over the families of a backup or an archive. A shard whose original still serves as it did then becomes an independent copy. Blocking.
      *
      * @param origin the cluster that was backed up
      */
-    public void adopt(ClusterId origin, List<SavedFamily> saved) {
+    public void adopt(ClusterId origin, List<SavedFamily> families) {
+        List<SavedFamily> saved = families.stream()
+                .filter(item -> !hasTakenOverSite(origin, item))
+                .toList();
         List<Partner> originals = saved.stream()
                 .filter(item -> !origin.equals(runner.port.cluster()))
                 .flatMap(item -> Partner.allOf(
-                        item.key(), item.family(), new Side(origin, item.key().shard())))
+                        item.key(),
+                        item.family().merge(runner.store.get(item.key())),
+                        new Side(origin, item.key().shard())))
                 .toList();
         Map<FamilyKey, ShardRole> roles = new HashMap<>();
         runner.probe(originals, PROBE_MILLIS)
                 .forEach((partner, answer) ->
                         roles.merge(partner.key(), answer.role(), BinaryOperator.maxBy(Comparator.naturalOrder())));
+        List<CompletableFuture<Void>> calls = new ArrayList<>();
         for (SavedFamily item : saved) {
             ShardRole now = roles.get(item.key());
             FamilyKey key = item.key();
             if (now == null || now.compareTo(item.role()) < 0) {
                 runner.run(key.root(), new LineageEvent.Adopted(key.shard(), item.family(), origin));
+                if (now != null && item.isBare()) {
+                    // The original may have got a successor since.
+                    calls.add(runner.run(key.root(), new LineageEvent.Announce(key.shard())));
+                }
             } else if (item.role() != ShardRole.NONE) {
                 runner.run(key.root(), new LineageEvent.Separated(key.shard()));
             }
         }
+        LineageRunner.await(
+                CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), LineageRunner.WAIT_MILLIS);
         runner.share();
+    }
+
+    /** A cluster that has all the addresses of a shard without a family would only call itself. */
+    private boolean hasTakenOverSite(ClusterId origin, SavedFamily item) {
+        return item.isBare()
+                && !runner.store.has(item.key())
+                && runner.port
+                        .addresses()
+                        .containsAll(item.family()
+                                .addressesOf(new Side(origin, item.key().shard())));
     }
 
     /**

@@ -7,6 +7,7 @@ import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.lineage.core.ArbiterLoss;
 import io.quorate.statemachine.lineage.core.Declarations;
+import io.quorate.statemachine.lineage.core.Family;
 import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.statemachine.lineage.core.FamilyKey;
 import io.quorate.statemachine.lineage.core.FamilyMember;
@@ -154,6 +155,15 @@ public final class LineageKeeper {
         announce(key.root(), List.of(key.shard()), all);
     }
 
+    /** Does not wait for an original that had no standby and has never answered, because a lost cluster would delay each restored shard. */
+    private void announceUnlessAlone(FamilyKey key, boolean all) {
+        Family family = store.get(key);
+        boolean alone = family.links().isEmpty()
+                && family.presences().stream()
+                        .allMatch(presence -> presence.side().cluster().equals(port.cluster()));
+        announce(key.root(), alone ? List.of() : List.of(key.shard()), all);
+    }
+
     /** Records a replica's role now, as before its deletion. Blocking. */
     public void record(ShardView replica) {
         report(new LineageEvent.Seen(replica));
@@ -225,7 +235,7 @@ public final class LineageKeeper {
 
     /** Tells the standbys that a shard now has striped files, if they can be reached. Blocking. */
     public void gotFiles(ShardView replica) {
-        report(new LineageEvent.Seen(replica)).ifPresent(key -> announce(key, false));
+        report(new LineageEvent.Seen(replica)).ifPresent(key -> announceUnlessAlone(key, false));
     }
 
     /** Ends the finding about a side that has no slot here, and returns whether one has this name. Blocking. */
@@ -286,7 +296,7 @@ public final class LineageKeeper {
         if (!store.has(key)) {
             await(port.exchange(true), WAIT_MILLIS);
         }
-        report(new LineageEvent.Seen(replica)).ifPresent(known -> announce(known, true));
+        report(new LineageEvent.Seen(replica)).ifPresent(known -> announceUnlessAlone(known, true));
         Optional<String> obstacle = restored.restoreObstacle(store.get(key));
         if (obstacle.isPresent()) {
             report(new LineageEvent.Held(replica));

@@ -103,7 +103,13 @@ final class LineageRunner {
                 work.add(standDown(root, standDown));
             } else if (action instanceof LineageAction.RecordLosses due) {
                 recordLosses(root, due);
-            } else {
+            } else if (action instanceof LineageAction.WarnOfRefusal warning) {
+                log.warn(
+                        "[{}] cannot tell {} of promotions and removals, so it learns of them only by asking: {}",
+                        warning.partner().key().shard(),
+                        warning.partner().side(),
+                        warning.reason());
+            } else if (!(action instanceof LineageAction.RefuseNote)) { // The note's answer carries that out.
                 throw new AssertionError("unhandled: " + action);
             }
         }
@@ -182,15 +188,8 @@ final class LineageRunner {
     private void tell(LineagePort.Connection link, Partner partner) {
         Family sent = store.get(partner.key());
         LineagePort.Reply reply = send(link, partner, sent);
-        LineageEvent ended =
-                new LineageEvent.CallEnded(partner, sent, reply.answer(), reply.outcome() == NoteLink.Outcome.REFUSED);
-        if (step(partner.key().root(), ended).contains(new LineageAction.WarnOfRefusal(partner))) {
-            log.warn(
-                    "[{}] cannot tell {} of promotions and removals, so it learns of them only by asking: {}",
-                    partner.key().shard(),
-                    partner.side(),
-                    reply.text());
-        }
+        Optional<String> refusal = Optional.of(reply.text()).filter(any -> reply.outcome() == NoteLink.Outcome.REFUSED);
+        run(partner.key().root(), new LineageEvent.CallEnded(partner, sent, reply.answer(), refusal));
     }
 
     /** Asks how these sides serve their logs, and tells them nothing. Returns the answers that came in time. Blocking. */

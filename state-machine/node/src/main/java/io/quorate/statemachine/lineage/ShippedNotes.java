@@ -82,7 +82,7 @@ public final class ShippedNotes implements ShipService.Notes, StandbyShippers.In
         };
     }
 
-    private static void check(Attachment attachment) {
+    static void check(Attachment attachment) {
         new ShipTarget(attachment.addresses(), Optional.empty(), Compression.NONE);
     }
 

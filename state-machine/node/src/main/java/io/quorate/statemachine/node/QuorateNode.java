@@ -16,6 +16,7 @@ import io.quorate.statemachine.cluster.rpc.NodeProblems;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.lineage.ArchiveOrigin;
 import io.quorate.statemachine.lineage.HostedLineage;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
@@ -587,6 +588,9 @@ public final class QuorateNode implements AutoCloseable {
         shippers.introduceWith(lineage.get().notes());
         LineageKeeper keeper = lineage.get().keeper();
         shippers.archives().recognizeCopiesWith((shard, other) -> keeper.isSeparateFrom(new HostedView(shard), other));
+        shippers.archives()
+                .describeOriginsWith(shard ->
+                        keeper.adoption().originOf(new HostedView(shard)).map(ArchiveOrigin::encode));
     }
 
     private StreamLimits limits() {

@@ -55,7 +55,7 @@ public final class RestoreProgress {
     }
 
     /** Returns whether a log was written by an earlier shard of this name in this cluster. */
-    private static boolean hadThisName(LogHistory original, ShardDescriptor shard) {
+    static boolean hadThisName(LogHistory original, ShardDescriptor shard) {
         return LongStream.range(1, shard.generation().created().value())
                 .mapToObj(earlier -> ShardDescriptor.groupId(shard.cluster(), shard.shard(), new Generation(earlier)))
                 .anyMatch(group -> original.lives().stream()

@@ -75,6 +75,8 @@ public final class ShardRestore {
     private final Optional<String> place;
     private final Until until;
     private final Progress progress;
+    private final boolean independent;
+    private volatile Optional<String> warning = Optional.empty();
 
     /** The groups whose names were free until this restore reserved them. */
     private final Set<UUID> ownReservations = ConcurrentHashMap.newKeySet();
@@ -97,6 +99,17 @@ public final class ShardRestore {
 
     /** The same where the archive may have no place, as a snapshot has none: all members are sent it then. */
     public ShardRestore(ClusterAdmin admin, Archive archive, Optional<String> place, Until until, Progress progress) {
+        this(admin, archive, place, until, progress, false);
+    }
+
+    private ShardRestore(
+            ClusterAdmin admin,
+            Archive archive,
+            Optional<String> place,
+            Until until,
+            Progress progress,
+            boolean independent) {
+        this.independent = independent;
         this.admin = admin;
         this.calls = admin.calls();
         this.archive = archive;
@@ -105,6 +118,19 @@ public final class ShardRestore {
         Lsn end = archive.manifest().end();
         this.until = until.lsn().compareTo(end) > 0 ? new Until(end, until.millis()) : until;
         this.progress = progress;
+    }
+
+    /**
+     * Returns a restore of a test copy, which has no tie to its original or to that one's standbys, even if the original does not answer. It
+     * makes no difference under the original's name in the original's cluster. Call this before the first step.
+     */
+    public ShardRestore independent() {
+        return new ShardRestore(admin, archive, place, until, progress, true);
+    }
+
+    /** Returns what {@link #open} has to say of the original. It is empty if the restore has not dealt with one, as under another name. */
+    public Optional<String> warning() {
+        return warning;
     }
 
     /** Takes the name and chooses the members, as {@link TypedAdmin#createShard} does; answers with the record for the next steps. */
@@ -120,6 +146,9 @@ public final class ShardRestore {
         }
         if (until.millis() != Long.MAX_VALUE) {
             source.addAll(List.of("--to-time", "{time}"));
+        }
+        if (independent) {
+            source.add("--independent");
         }
         return reserve(shard, nodes, replicas, consensus, source);
     }
@@ -327,7 +356,8 @@ public final class ShardRestore {
      * has left out is sent through consensus.
      *
      * @throws IOException if it has more than was asked for
-     * @throws AdminException {@link #COMPLETE} if it takes writes already
+     * @throws AdminException {@link #COMPLETE} if it takes writes already, or {@code RESTORE_FENCED} if it stays a standby, because a standby of
+     *     its original was promoted or may be
      */
     public Restored open(ShardRecord reserved) throws IOException {
         Restored restored;
@@ -359,6 +389,7 @@ public final class ShardRestore {
         Lsn last = new ArchiveRestore(archive, admin.tls(), admin.token(), progress)
                 .inherited(hasLevel)
                 .send(shard.shard(), addresses, until);
+        warning = new RestoredLineage(calls, archive, shard).settle(independent);
         return new Restored(
                 last, new Lsn(admin.typed().promoteRestored(shard.shard()).lsn()));
     }

@@ -26,13 +26,25 @@ final class Branches {
         }
         UUID first = one.lives().get(shared).group();
         UUID second = other.lives().get(shared).group();
-        return family.declared(Fact.Whole.class)
-                        .map(Declared::fact)
-                        .noneMatch(whole -> whole.timeline() == shared + 1
-                                && List.of(first, second).contains(whole.group()))
-                && ownerOf(family, first)
-                        .flatMap(owner -> ownerOf(family, second).filter(next -> areNeighbors(owner, next)))
-                        .isPresent();
+        int timeline = shared + 1;
+        if (family.declared(Fact.Whole.class)
+                .map(Declared::fact)
+                .anyMatch(whole ->
+                        whole.timeline() == timeline && List.of(first, second).contains(whole.group()))) {
+            return false;
+        }
+        return ownerOf(family, first)
+                .flatMap(owner -> ownerOf(family, second)
+                        .filter(next -> areNeighbors(owner, next))
+                        .filter(next -> !wasReplaced(family, owner, second, timeline)
+                                && !wasReplaced(family, next, first, timeline)))
+                .isPresent();
+    }
+
+    /** Returns true if this group took a side's place without a split, so that the side's own later timelines compete with it. */
+    private static boolean wasReplaced(Family family, Side side, UUID group, int timeline) {
+        return family.facts(side, Fact.Replaced.class).anyMatch(new Fact.Replaced(group, timeline, true)::equals)
+                && family.facts(side, Fact.Split.class).noneMatch(split -> split.timelines() == timeline);
     }
 
     /**

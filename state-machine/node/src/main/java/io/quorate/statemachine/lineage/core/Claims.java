@@ -127,6 +127,13 @@ record Claims(FamilyMember member, Family family, Side ownSide) {
 
     private boolean isRival(Claim claim) {
         return !isOwn(claim)
-                && !claim.stored.side().cluster().equals(member.descriptor().cluster());
+                && !claim.stored.side().cluster().equals(member.descriptor().cluster())
+                && !isMarkedAsHalf(claim.history);
+    }
+
+    /** The family of a half has no record of the split, and may meet that of a shard with the same name. */
+    private boolean isMarkedAsHalf(LogHistory history) {
+        return family.declared(Fact.Half.class)
+                .anyMatch(half -> half.fact().equals(new Fact.Half(Timelines.lastGroupOf(history), history.life())));
     }
 }

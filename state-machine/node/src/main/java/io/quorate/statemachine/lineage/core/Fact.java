@@ -56,6 +56,9 @@ public sealed interface Fact {
         }
     }
 
+    /** A split made the promotion that began this timeline, so that promotion fences no other side. */
+    record Half(UUID group, long timeline) implements Fact {}
+
     /** Whether the side has a slot for this shard of its own cluster. */
     record LocalStandby(ShardId shard, boolean attached) implements Fact {}
 

@@ -21,6 +21,7 @@ final class FactCodec {
     private static final String KEEP = "schedule-keep";
     private static final String STANDBY = "standby/";
     private static final String WHOLE = "whole/";
+    private static final String HALF = "half/";
     private static final String GUARD = "guard/";
     private static final String UNGUARDED = "unguarded/";
     private static final String FENCEABLE = "fenceable";
@@ -112,6 +113,12 @@ final class FactCodec {
                             subject -> subject.startsWith(WHOLE),
                             it -> new Fields(WHOLE + it.group(), it.timeline()),
                             it -> new Fact.Whole(it.group(), it.value)),
+                    new Form<>(
+                            Fact.Half.class,
+                            Item.VOTERS,
+                            subject -> subject.startsWith(HALF),
+                            it -> new Fields(HALF + it.group(), it.timeline()),
+                            it -> new Fact.Half(it.group(), it.value)),
                     new Form<>(
                             Fact.LocalStandby.class,
                             Item.VOTERS,

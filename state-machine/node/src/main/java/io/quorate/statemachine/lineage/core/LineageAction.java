@@ -13,7 +13,7 @@ public sealed interface LineageAction {
     record Call(Partner partner) implements LineageAction {}
 
     /** Warns that a partner has begun to refuse the calls. */
-    record WarnOfRefusal(Partner partner) implements LineageAction {}
+    record WarnOfRefusal(Partner partner, String reason) implements LineageAction {}
 
     /** Refuses the note that has arrived. */
     record RefuseNote(String reason) implements LineageAction {}

@@ -24,39 +24,42 @@ public sealed interface LineageEvent {
         REPORT_LOSSES
     }
 
+    /** An event that only adds to the families. */
+    sealed interface Addition extends LineageEvent {}
+
     /** A command waits until the partners of a shard have its family. */
     record Announce(ShardId shard) implements LineageEvent {}
 
     /** A standby has answered its primary's introduction with this family. */
-    record Introduced(ShardId shard, Family family) implements LineageEvent {}
+    record Introduced(ShardId shard, Family family) implements Addition {}
 
     /** Another cluster has sent a note to a shard name. */
     record NoteArrived(ShardId shard, FamilyNote note) implements LineageEvent {}
 
     /** A call has ended, with an answer, a refusal or neither. */
-    record CallEnded(Partner partner, Family sent, Optional<FamilyNote.Answer> answer, boolean refused)
+    record CallEnded(Partner partner, Family sent, Optional<FamilyNote.Answer> answer, Optional<String> refusal)
             implements LineageEvent {}
 
     /** The result of {@link LineageAction.CatchUp}. */
     record CaughtUp(ShardId shard) implements LineageEvent {}
 
     /** The result of {@link LineageAction.StandDown}. */
-    record StoodDown(ShardId shard, Link confirmation) implements LineageEvent {}
+    record StoodDown(ShardId shard, Link confirmation) implements Addition {}
 
     /** A duty that the shard's family had noted is done. */
-    record Reported(ShardId shard, Fact fact) implements LineageEvent {}
+    record Reported(ShardId shard, Fact fact) implements Addition {}
 
     /** The metadata leader has read the messages of each shard's unacknowledged losses. */
-    record LossesListed(Map<ShardId, List<String>> messages) implements LineageEvent {}
+    record LossesListed(Map<ShardId, List<String>> messages) implements Addition {}
 
     /** The metadata leader says which backup schedule the cluster has, or should have. */
-    record ScheduleSet(Optional<Schedule> schedule) implements LineageEvent {}
+    record ScheduleSet(Optional<Schedule> schedule) implements Addition {}
 
     /** A restore has brought the family of a shard that replaces its original. */
-    record Adopted(ShardId shard, Family family, ClusterId origin) implements LineageEvent {}
+    record Adopted(ShardId shard, Family family, ClusterId origin) implements Addition {}
 
     /** The shard that is being restored under this name, or else the next one, is an independent copy. */
-    record Separated(ShardId shard) implements LineageEvent {}
+    record Separated(ShardId shard) implements Addition {}
 
     /** What a command or a sender has done to a replica, or found out about it. */
     sealed interface OfReplica extends LineageEvent {

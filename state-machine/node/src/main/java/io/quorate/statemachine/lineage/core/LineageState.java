@@ -1,6 +1,7 @@
 package io.quorate.statemachine.lineage.core;
 
 import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.LogHistory;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /** What one node knows of one log: a family for each shard name under which its cluster has held the log, and its last calls. Immutable. */
 public final class LineageState {
@@ -37,6 +39,12 @@ public final class LineageState {
 
     public Family family(ShardId shard) {
         return families.getOrDefault(shard, Family.EMPTY);
+    }
+
+    /** Returns the histories of the independent copies in all families. */
+    Stream<LogHistory> copies() {
+        return families.values().stream()
+                .flatMap(family -> family.copies().stream().filter(family::isCopy));
     }
 
     Map<Partner, Contact> contacts() {

@@ -49,8 +49,10 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
             return log.led(caughtUp.shard())
                     .map(replica -> caughtUp(state, replica))
                     .orElse(new LineageStep(state));
+        } else if (event instanceof LineageEvent.Addition addition) {
+            return new LineageStep(add(log, addition, now));
         }
-        return new LineageStep(learn(log, event, now));
+        throw new AssertionError("unhandled: " + event);
     }
 
     private static LineageStep tick(LocalLog log, Tick tick, Moment now) {
@@ -76,8 +78,7 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
         };
     }
 
-    /** Handles the events that only add to a family. */
-    private static LineageState learn(LocalLog log, LineageEvent event, Moment now) {
+    private static LineageState add(LocalLog log, LineageEvent.Addition event, Moment now) {
         LineageState state = log.state();
         long nowMillis = now.wallMillis();
         if (event instanceof LineageEvent.Introduced it) {
@@ -267,11 +268,13 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
             return new LineageStep(state.with(partner, new Contact(told, due, false, call.answer())));
         }
         Contact last = state.contacts().get(partner);
-        OptionalLong due = OptionalLong.of(now.nanos() + (call.refused() ? RETRY_REFUSED : RETRY).toNanos());
+        OptionalLong due =
+                OptionalLong.of(now.nanos() + (call.refusal().isPresent() ? RETRY_REFUSED : RETRY).toNanos());
         return new LineageStep(
-                state.with(partner, new Contact(call.sent(), due, call.refused(), call.answer())),
-                call.refused() && (last == null || !last.refused())
-                        ? List.of(new LineageAction.WarnOfRefusal(partner))
+                state.with(partner, new Contact(call.sent(), due, call.refusal().isPresent(), call.answer())),
+                call.refusal().isPresent() && (last == null || !last.refused())
+                        ? List.of(new LineageAction.WarnOfRefusal(
+                                partner, call.refusal().get()))
                         : List.of());
     }
 }

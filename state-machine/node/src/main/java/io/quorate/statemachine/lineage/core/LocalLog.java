@@ -98,9 +98,7 @@ public record LocalLog(LineageState state, SiteView site) {
 
     /** A shard that descends from a copy in its own cluster is a copy too, which a sender must know before it yields to it. */
     private Family withCopiesBeside(Family own) {
-        return state.families().values().stream()
-                .flatMap(family -> family.copies().stream().filter(family::isCopy))
-                .reduce(own, Family::withCopy, Family::merge);
+        return state.copies().reduce(own, Family::withCopy, Family::merge);
     }
 
     /** Returns what a primary tells a standby on each new connection. */

@@ -78,14 +78,15 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
 
     private SideState stateOfStandby() {
         Family own = own();
-        if (localPrimary().isPresent()) {
-            return SideState.STANDBY;
-        }
-        if (followsSplitNeighbor()) {
+        boolean local = localPrimary().isPresent();
+        if (!local && followsSplitNeighbor()) {
             return SideState.STRANDED;
         }
         if (promoted().isPresent()) {
             return SideState.BYPASSED;
+        }
+        if (local) {
+            return SideState.STANDBY;
         }
         if (own.isDetached(member.side())) {
             return SideState.DETACHED;
@@ -228,10 +229,17 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
 
     /** Returns the other standbys that a primary in another cluster has attached here. */
     private Stream<Link> otherStandbys() {
-        return own().links().stream()
-                .map(Link::standby)
+        Optional<Side> primary =
+                own().linkOf(member.side()).map(link -> link.attachment().primary());
+        return Stream.concat(
+                        own().links().stream().map(Link::standby),
+                        families.keySet().stream()
+                                .map(shard -> new Side(member.side().cluster(), shard)))
+                .distinct()
                 .filter(side -> side.cluster().equals(member.side().cluster()) && !side.equals(member.side()))
                 .flatMap(side -> own().merge(familyOf(side)).linkOf(side).stream())
+                .filter(link -> own().linkOf(link.standby()).isPresent()
+                        || primary.equals(Optional.of(link.attachment().primary())))
                 .filter(Link::isArmed);
     }
 

@@ -20,7 +20,7 @@ record Recorder(SiteView site, Moment now) {
     LineageState observe(LineageState state) {
         LineageState next = state;
         for (ShardId shard : state.families().keySet()) {
-            next = withSuccessorsOf(next, shard);
+            next = withSuccessorsOf(withCopiesBeside(next, shard), shard);
         }
         for (ShardId shard : state.families().keySet()) {
             Family known = next.family(shard);
@@ -109,6 +109,7 @@ record Recorder(SiteView site, Moment now) {
                 && neighbors.predecessorIn(predecessor).isPresent()) {
             next = published(next, List.of(predecessor), successor);
         }
+        next = next.with(shard, withHalf(next.family(shard), next.family(predecessor), member));
         if (state.families().containsKey(shard)) {
             return next;
         }
@@ -122,6 +123,31 @@ record Recorder(SiteView site, Moment now) {
                                 .map(original -> new Family.Site(
                                         new Side(original.side().cluster(), shard), 0, original.addresses()))
                                 .reduce(recorded(next.family(shard), successor), Family::with, Family::merge));
+    }
+
+    private Family withHalf(Family own, Family predecessor, FamilyMember member) {
+        Endings endings = new Endings(predecessor);
+        return endings.splits().stream()
+                .filter(split -> split.isFenceable() && endings.isHalf(split, member.history()))
+                .map(split -> new Fact.Half(
+                        member.history().lives().get(split.timelines() - 1).group(), split.timelines()))
+                .reduce(own, (family, half) -> family.declare(member.side(), half, now.wallMillis()), Family::merge);
+    }
+
+    /** A shard that has followed a copy in its own cluster is a copy too, also to the sides that its name has known before. */
+    LineageState withCopiesBeside(LineageState state, ShardId shard) {
+        if (state.families().size() < 2 || !state.families().containsKey(shard)) {
+            return state;
+        }
+        return new LocalLog(state, site)
+                .replica(shard)
+                .map(replica -> replica.member().history())
+                .map(history -> state.with(
+                        shard,
+                        state.copies()
+                                .filter(copy -> Timelines.begins(history, copy))
+                                .reduce(state.family(shard), Family::withCopy, Family::merge)))
+                .orElse(state);
     }
 
     /** The presence tells {@link Branches} whose groups these are. Its stamp is 0, so that the one from the shard's own family prevails. */

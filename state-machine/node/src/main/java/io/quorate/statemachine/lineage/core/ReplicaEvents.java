@@ -4,40 +4,46 @@ import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.LogHistory;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /** The transitions for what commands and senders report of a replica. */
 record ReplicaEvents(LineageState state, SiteView site, Moment now) {
     LineageState apply(LineageEvent.OfReplica event) {
         ShardView replica = event.replica();
         FamilyMember member = replica.member();
-        ShardId shard = member.side().shard();
+        Recorder recorder = new Recorder(site, now);
+        long nowMillis = now.wallMillis();
         if (event instanceof LineageEvent.Promoted promoted) {
-            return promoted(replica, promoted.itself());
+            return new ReplicaEvents(
+                            recorder.withCopiesBeside(state, member.side().shard()), site, now)
+                    .promoted(replica, promoted.itself());
         } else if (event instanceof LineageEvent.GivenUp givenUp) {
             return givenUp(member, givenUp.name());
-        }
-        // A guard needs a family even if the standby's release keeps none.
-        return state.families().containsKey(shard) || member.guard().needsLease()
-                ? state.with(shard, change(event, member, state.family(shard)))
-                : state;
-    }
-
-    private Family change(LineageEvent.OfReplica event, FamilyMember member, Family family) {
-        Recorder recorder = new Recorder(site, now);
-        if (event instanceof LineageEvent.Seen) {
-            return recorder.recorded(family, event.replica());
+        } else if (event instanceof LineageEvent.Seen) {
+            return change(member, family -> recorder.recorded(family, replica));
         } else if (event instanceof LineageEvent.SlotDropped dropped) {
-            return member.detach(recorder.recorded(family, event.replica()), dropped.slot());
+            return change(member, family -> member.detach(recorder.recorded(family, replica), dropped.slot()));
         } else if (event instanceof LineageEvent.ReplacedLocally replaced) {
-            return new Endings(family).withReplacement(member.side(), replaced.successor(), now.wallMillis());
+            return change(member, family -> new Endings(family)
+                    .withReplacement(member.side(), replaced.successor(), nowMillis));
         } else if (event instanceof LineageEvent.Held) {
-            return recorder.withSite(
-                    member.withPresence(family, true, now.wallMillis()),
-                    member.side().shard());
+            return change(
+                    member,
+                    family -> recorder.withSite(
+                            member.withPresence(family, true, nowMillis),
+                            member.side().shard()));
         } else if (event instanceof LineageEvent.ArbiterRemoved) {
-            return new ArbiterLoss(member, family).removed(now.wallMillis());
+            return change(member, family -> new ArbiterLoss(member, family).removed(nowMillis));
         }
         throw new AssertionError("unhandled: " + event);
+    }
+
+    /** Changes a shard's family, if it has one. A guard needs a family even if the standby's release keeps none. */
+    private LineageState change(FamilyMember member, UnaryOperator<Family> change) {
+        ShardId shard = member.side().shard();
+        return state.families().containsKey(shard) || member.guard().needsLease()
+                ? state.with(shard, change.apply(state.family(shard)))
+                : state;
     }
 
     /** A standby that promotes itself replaces its primary even if the notice of a detachment was arriving. */

@@ -13,6 +13,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Ordering;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -27,10 +28,13 @@ public final class LineageOperations {
     public static final AdminOperation<Copy, Empty> SEPARATE =
             AdminOperation.change("lineage.separate", Copy.class, Empty.class);
 
+    /** How long {@link #ADOPT} may wait for silent nodes. A caller adds that to its timeout. */
+    public static final Duration ADOPTION = Duration.ofSeconds(16);
+
     /** The error of a restored shard that stays a standby, because another side may take writes. */
     public static final String RESTORE_FENCED = "RESTORE_FENCED";
 
-    /** The families of a backup, and the cluster that it was taken of. */
+    /** The families of a backup or an archive, and the cluster that it was taken of. */
     public record Adopt(ClusterId origin, List<SavedFamily> families) {}
 
     /** @param original if present, the shard is a copy only if its original in that cluster takes writes */

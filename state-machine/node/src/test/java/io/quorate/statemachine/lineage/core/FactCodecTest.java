@@ -31,6 +31,7 @@ class FactCodecTest {
             Map.entry(new Fact.Replaced(GROUP, 2, true), "REPLACED|G|2|fenceable"),
             Map.entry(new Fact.LocalStandby(new ShardId("t"), true), "VOTERS|standby/t|1|"),
             Map.entry(new Fact.Whole(GROUP, 2), "VOTERS|whole/G|2|"),
+            Map.entry(new Fact.Half(GROUP, 2), "VOTERS|half/G|2|"),
             Map.entry(new Fact.Guard(GROUP, 8, 9), "VOTERS|guard/G|8|9"),
             Map.entry(new Fact.ArbiterLost(GROUP, false, false), "ARBITER|G|1|"),
             Map.entry(new Fact.ArbiterLost(GROUP, false, true), "ARBITER|G|1|lasting"),

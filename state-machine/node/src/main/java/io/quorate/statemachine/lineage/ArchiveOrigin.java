@@ -1,0 +1,53 @@
+package io.quorate.statemachine.lineage;
+
+import io.quorate.statemachine.lineage.core.Family;
+import io.quorate.statemachine.lineage.core.Side;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ClusterId;
+import io.quorate.wal.log.Bytes;
+import java.io.IOException;
+import java.util.HexFormat;
+
+/**
+ * What an archive tells a restore of the shard that wrote it last. It is stored as the line {@code QUORATE-ORIGIN 1 CRC32C}, followed by this
+ * record as JSON. Pure.
+ */
+public record ArchiveOrigin(ClusterId cluster, SavedFamily saved) {
+    static final int MAX_BYTES = 256 << 10;
+
+    /** Leaves out a family that is too large. A restore then learns that from the original. */
+    public Bytes encode() {
+        Bytes whole = print();
+        if (whole.length() <= MAX_BYTES) {
+            return whole;
+        }
+        Side side = new Side(cluster, saved.key().shard());
+        Family site = SavedFamily.siteOf(side, saved.family().addressesOf(side));
+        return new ArchiveOrigin(cluster, new SavedFamily(saved.key(), site, saved.role())).print();
+    }
+
+    private Bytes print() {
+        String json = LineageFile.print(this);
+        return Bytes.utf8(header(json) + json);
+    }
+
+    private static String header(String json) {
+        return "QUORATE-ORIGIN 1 " + HexFormat.of().toHexDigits(Bytes.utf8(json).crc32c()) + "\n";
+    }
+
+    /** @throws IOException if the bytes are damaged, or of a newer version */
+    public static ArchiveOrigin decode(Bytes stored) throws IOException {
+        String text = stored.length() <= MAX_BYTES ? stored.utf8() : "";
+        String json = text.substring(text.indexOf('\n') + 1);
+        if (!text.startsWith(header(json))) {
+            throw new IOException("it is damaged, or of a newer version");
+        }
+        try {
+            ArchiveOrigin origin = LineageFile.parse(json, ArchiveOrigin.class);
+            origin.saved.family().links().forEach(link -> ShippedNotes.check(link.attachment()));
+            return origin;
+        } catch (AdminException | IllegalArgumentException e) {
+            throw new IOException("it is malformed: " + e.getMessage(), e);
+        }
+    }
+}
