@@ -112,7 +112,10 @@ final class SiteCommands {
             standby.waits &= standby.site != primary.site;
             standby.isCopy |= standby.site == primary.site
                     && standby.isStandby()
-                    && standby.neighbors().own() == Family.EMPTY;
+                    && standby.neighbors().own() == Family.EMPTY
+                    && standby.site.all().stream()
+                            .allMatch(other ->
+                                    other == primary || other.slotTo(standby).isEmpty());
         });
         primary.shard().changeSlot(SlotCommand.of(SlotCommand.Operation.DROP, slot));
         primary.site.lineage.dropped(primary, slot);
@@ -268,6 +271,9 @@ final class SiteCommands {
     }
 
     boolean remove(ModelReplica replica) {
+        if (replica.servesClients()) {
+            rules.announced.addAll(replica.shard().rows); // A split shard may still have them.
+        }
         rules.giveUpFiles(replica.files);
         rules.standbys.remove(replica);
         replica.site.remove(replica);

@@ -43,7 +43,8 @@ final class Branches {
 
     /** Returns true if this group took a side's place without a split, so that the side's own later timelines compete with it. */
     private static boolean wasReplaced(Family family, Side side, UUID group, int timeline) {
-        return family.facts(side, Fact.Replaced.class).anyMatch(new Fact.Replaced(group, timeline, true)::equals)
+        return family.facts(side, Fact.Replaced.class)
+                        .anyMatch(it -> it.fenceable() && it.group().equals(group) && it.timeline() >= timeline)
                 && family.facts(side, Fact.Split.class).noneMatch(split -> split.timelines() == timeline);
     }
 

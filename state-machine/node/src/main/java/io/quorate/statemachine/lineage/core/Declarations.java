@@ -1,6 +1,8 @@
 package io.quorate.statemachine.lineage.core;
 
 import io.quorate.statemachine.lineage.core.Family.Link;
+import io.quorate.statemachine.lineage.core.Family.Presence;
+import io.quorate.statemachine.lineage.core.Family.Promotion;
 import io.quorate.statemachine.lineage.core.Family.Stage;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
@@ -23,16 +25,26 @@ public record Declarations(FamilyMember member, Family family) {
                 .declare(member.side(), new Fact.StripedFiles(hasFiles), nowMillis);
     }
 
-    /** Returns the family with the shards of its own cluster to which a primary ships. */
-    Family withLocalStandbys(Set<ShardId> attached, long nowMillis) {
-        return Stream.concat(
-                        attached.stream(),
-                        family.facts(member.side(), Fact.LocalStandby.class).map(Fact.LocalStandby::shard))
+    /**
+     * Returns the family with the shards of its own cluster to which a primary ships.
+     *
+     * @param dropped whether an operator has just dropped a slot. A recovery, a restore or a promotion also takes slots away, but detaches
+     *     no standby
+     */
+    Family withLocalStandbys(Set<ShardId> attached, boolean dropped, long nowMillis) {
+        Side side = member.side();
+        long since = Math.max(
+                family.promotionOf(side).map(Promotion::stamp).orElse(0L),
+                family.presenceOf(side).map(Presence::stamp).orElse(0L));
+        Stream<ShardId> known = family.declared(side, Fact.LocalStandby.class)
+                .filter(slot -> dropped || !member.isRecovered() && slot.stamp() > since)
+                .map(slot -> slot.fact().shard());
+        return Stream.concat(attached.stream(), known)
                 .sorted()
                 .reduce(
                         family,
-                        (next, shard) -> next.declare(
-                                member.side(), new Fact.LocalStandby(shard, attached.contains(shard)), nowMillis),
+                        (next, shard) ->
+                                next.declare(side, new Fact.LocalStandby(shard, attached.contains(shard)), nowMillis),
                         Family::merge);
     }
 
@@ -192,13 +204,9 @@ public record Declarations(FamilyMember member, Family family) {
                 .filter(link -> !isGivenUp(family, member.side().cluster(), link.standby(), link.stamp()));
     }
 
-    /** Another standby in this cluster reports itself until it stands down. A local slot, even a dropped one, has overtaken its link. */
+    /** Another standby in this cluster reports itself, until it stands down. */
     private boolean isLeftIdle(Link link) {
-        return link.stage() == Stage.IDLE
-                && !link.standby().equals(member.side())
-                && family.declared(member.side(), Fact.LocalStandby.class)
-                        .noneMatch(slot ->
-                                slot.fact().shard().equals(link.standby().shard()) && slot.stamp() > link.stamp());
+        return link.stage() == Stage.IDLE && !link.standby().equals(member.side());
     }
 
     /** The halves of a split report the same standby, so giving it up at one of them is enough. */

@@ -2,6 +2,7 @@ package io.quorate.statemachine.lineage.core;
 
 import io.quorate.statemachine.lineage.core.Family.Attachment;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.ship.LogHistory;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,14 @@ public record LocalLog(LineageState state, SiteView site) {
                 ? Stream.empty()
                 : site.replicas().stream().filter(replica -> ended.stream()
                         .anyMatch(side ->
-                                endings.isSuccessorOf(side, replica.member().history())));
+                                endings.isSuccessorOf(side, replica.member().history())
+                                        && !isCopyOf(endings.family().historyOf(side), replica)));
+    }
+
+    private boolean isCopyOf(LogHistory original, ShardView replica) {
+        return state.copies()
+                .anyMatch(copy ->
+                        Timelines.begins(replica.member().history(), copy) && !Timelines.begins(original, copy));
     }
 
     /** Returns this node's local successors of a shard that take writes. */
@@ -131,17 +139,27 @@ public record LocalLog(LineageState state, SiteView site) {
      */
     public List<Partner> rivalsOf(ShardId shard) {
         boolean whole = roleOf(shard) == ShardRole.PRIMARY;
-        if (!whole && writableSuccessorsOf(shard).isEmpty()) {
+        Optional<LogHistory> successor = whole
+                ? Optional.empty()
+                : writableSuccessorsOf(shard).stream()
+                        .map(it -> it.member().history())
+                        .findAny();
+        if (!whole && successor.isEmpty()) {
             return List.of();
         }
-        boolean otherSuccessors = whole || new Endings(state.family(shard)).count() > 1;
+        Family family = state.family(shard);
+        boolean otherSuccessors = whole || new Endings(family).count() > 1;
         Map<Side, Partner> rivals = new LinkedHashMap<>();
         forEachAnswer(shard, (partner, answer) -> {
-            if (answer.cluster().equals(partner.side().cluster())
-                    && state.family(shard).mustWatch(sideOf(shard), partner.side())
-                    && (answer.role() == ShardRole.PRIMARY
-                            || otherSuccessors && answer.halves()
-                            || whole && answer.seesHalf())) {
+            boolean writes = answer.role() == ShardRole.PRIMARY
+                    || otherSuccessors && answer.halves()
+                    || whole && answer.seesHalf();
+            if (writes
+                    && answer.cluster().equals(partner.side().cluster())
+                    && family.mustWatch(sideOf(shard), partner.side())
+                    && successor
+                            .filter(own -> family.differInCopies(own, family.historyOf(partner.side())))
+                            .isEmpty()) {
                 rivals.putIfAbsent(partner.side(), partner);
             }
         });

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.lineage.core;
 
+import io.quorate.statemachine.lineage.core.Family.Attachment;
 import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.statemachine.lineage.core.Family.Promotion;
 import io.quorate.topology.ShardId;
@@ -85,14 +86,14 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
         if (promoted().isPresent()) {
             return SideState.BYPASSED;
         }
-        if (local) {
-            return SideState.STANDBY;
-        }
-        if (own.isDetached(member.side())) {
+        if (!local && own.isDetached(member.side())) {
             return SideState.DETACHED;
         }
         if (isStranded()) {
             return SideState.STRANDED;
+        }
+        if (local) {
+            return SideState.STANDBY;
         }
         if (member.idleLink(own).isPresent()) {
             return SideState.IDLE;
@@ -112,12 +113,12 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
 
     /** A shard that was split may have been restored since, and can then have standbys again. */
     private boolean isStranded() {
-        Optional<Side> primary =
-                own().linkOf(member.side()).map(link -> link.attachment().primary());
+        Optional<Attachment> attachment = own().linkOf(member.side()).map(Link::attachment);
         return member.successor(own())
                 .filter(winner -> new Endings(own()).splitIn(winner).isPresent())
-                .filter(split ->
-                        member.history().isContinuedBy(split.history()) || !primary.equals(Optional.of(split.side())))
+                .filter(split -> attachment
+                        .filter(it -> it.primary().equals(split.side()) && it.generation() > split.generation())
+                        .isEmpty())
                 .isPresent();
     }
 
@@ -217,14 +218,23 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
 
     /** Returns the shard of this cluster that has attached this one, unless a primary in another cluster has done so since. */
     Optional<Side> localPrimary() {
+        return localSlots()
+                .filter(slot -> slot.fact().attached())
+                .max(Comparator.comparingLong(Declared::stamp))
+                .map(Declared::side);
+    }
+
+    /** Returns true if a shard of this cluster has detached this one, and none has attached it since. */
+    boolean isDetachedLocally() {
+        return localSlots().findAny().isPresent() && localPrimary().isEmpty();
+    }
+
+    private Stream<Declared<Fact.LocalStandby>> localSlots() {
         long linked = own().linkOf(member.side()).map(Link::stamp).orElse(0L);
-        Fact attached = new Fact.LocalStandby(member.side().shard(), true);
         return families.keySet().stream()
                 .map(shard -> new Side(member.side().cluster(), shard))
                 .flatMap(side -> familyOf(side).declared(side, Fact.LocalStandby.class))
-                .filter(slot -> slot.fact().equals(attached) && slot.stamp() > linked)
-                .max(Comparator.comparingLong(Declared::stamp))
-                .map(Declared::side);
+                .filter(slot -> slot.fact().shard().equals(member.side().shard()) && slot.stamp() > linked);
     }
 
     /** Returns the other standbys that a primary in another cluster has attached here. */

@@ -50,14 +50,20 @@ record Recorder(SiteView site, Moment now) {
     }
 
     private Family withPrimary(Family family, FamilyMember member, ShardView replica) {
+        Family next =
+                new Declarations(member, family).withPrimary(replica.voters(), replica.hasFiles(), now.wallMillis());
+        return withLocalStandbys(next, replica, false);
+    }
+
+    /** @param dropped whether an operator has just dropped a slot */
+    Family withLocalStandbys(Family family, ShardView replica, boolean dropped) {
+        FamilyMember member = replica.member();
         Set<ShardId> local = replica.receivers().stream()
                 .filter(receiver -> !receiver.shard().equals(member.side().shard()))
                 .filter(receiver -> !Collections.disjoint(receiver.addresses(), site.addresses()))
                 .map(Receiver::shard)
                 .collect(Collectors.toSet());
-        Family next =
-                new Declarations(member, family).withPrimary(replica.voters(), replica.hasFiles(), now.wallMillis());
-        return new Declarations(member, next).withLocalStandbys(local, now.wallMillis());
+        return new Declarations(member, family).withLocalStandbys(local, dropped, now.wallMillis());
     }
 
     /** Makes this cluster a side of the family, if it is none yet. */

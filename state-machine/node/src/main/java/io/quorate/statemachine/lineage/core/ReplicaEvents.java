@@ -4,6 +4,7 @@ import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.LogHistory;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** The transitions for what commands and senders report of a replica. */
@@ -22,7 +23,11 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         } else if (event instanceof LineageEvent.Seen) {
             return change(member, family -> recorder.recorded(family, replica));
         } else if (event instanceof LineageEvent.SlotDropped dropped) {
-            return change(member, family -> member.detach(recorder.recorded(family, replica), dropped.slot()));
+            return change(
+                    member,
+                    family -> member.detach(
+                            recorder.withLocalStandbys(recorder.recorded(family, replica), replica, true),
+                            dropped.slot()));
         } else if (event instanceof LineageEvent.ReplacedLocally replaced) {
             return change(member, family -> new Endings(family)
                     .withReplacement(member.side(), replaced.successor(), nowMillis));
@@ -51,7 +56,21 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         FamilyMember member = replica.member();
         ShardId shard = member.side().shard();
         Recorder recorder = new Recorder(site, now);
+        Neighbors before = new Neighbors(member, state.families());
+        Optional<LogHistory> copy = member.lastPromotion(before.own())
+                .filter(history -> before.isDetachedLocally()
+                        && before.own()
+                                .promotionOf(member.side())
+                                .filter(it -> Timelines.begins(history, it.history()))
+                                .isEmpty());
+        if (copy.isPresent()) {
+            return state.with(shard, recorder.recorded(before.own().withCopy(copy.get()), replica));
+        }
         LineageState replaced = withReplacement(overruling(member), member);
+        if (before.localPrimary().isPresent()) {
+            // It may have been detached from a primary in another cluster before it followed this one.
+            replaced = replaced.with(shard, Declarations.withReturn(before.own(), member.side(), now.wallMillis()));
+        }
         Neighbors neighbors = new Neighbors(member, replaced.families());
         List<ShardId> predecessors = neighbors.predecessors().stream()
                 .filter(it -> neighbors.predecessorIn(it).isPresent())
