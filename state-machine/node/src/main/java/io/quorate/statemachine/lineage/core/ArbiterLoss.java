@@ -59,6 +59,16 @@ public record ArbiterLoss(FamilyMember member, Family family) {
                 : next;
     }
 
+    /**
+     * Returns true if a recovered replica has a guard although its last ready leader had none, as while it replays its log. Recording that
+     * guard would make its removal look like a loss.
+     */
+    boolean mayBeReplayed() {
+        return member.isRecovered()
+                && digest() != 0
+                && ownGuard().filter(it -> it.digest() == 0).isPresent();
+    }
+
     private boolean hasNewGuard() {
         return digest() != 0 && digest() != firstDigest();
     }

@@ -133,7 +133,8 @@ public record FamilyMember(
 
     Family withPresence(Family family, boolean held, long nowMillis) {
         Optional<Presence> before = family.presenceOf(side());
-        boolean guarded = standby ? wasGuarded(family) : guard.needsLease();
+        boolean guarded =
+                standby || new ArbiterLoss(this, family).mayBeReplayed() ? wasGuarded(family) : guard.needsLease();
         boolean known = before.filter(it -> it.generation() > generation()
                         || it.generation() == generation() && it.guarded() == guarded && it.held() == held)
                 .isPresent();

@@ -91,6 +91,23 @@ class ArbiterLossTest {
     }
 
     @Test
+    void aRemovedArbiterThatARestartReplaysIsNoLoss() {
+        ShardGuard removed = primary.guard;
+        recoverWith(removed);
+        primary.record();
+        primary.guard = ShardGuard.ABSENT;
+        primary.record();
+
+        primary.guard = removed;
+        primary.family = primary.member().recordIn(primary.family, clock.get());
+        primary.guard = ShardGuard.ABSENT;
+        primary.record();
+
+        assertThat(loss().exists()).isFalse();
+        assertThat(state()).isEqualTo(SideState.PRIMARY);
+    }
+
+    @Test
     void aStandbyStandsDownEvenAfterAnOperatorHasGivenTheArbiterUp() {
         recoverWith(ShardGuard.ABSENT);
         primary.family = loss().removed(clock.get());
