@@ -61,11 +61,26 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
         if (successor.filter(Successor::removed).isPresent()) {
             return SideState.ORPHANED;
         }
+        if (isLeftOut()) {
+            return SideState.LEFT_OUT;
+        }
         return successor.isPresent()
                         && inheritedFence().map(Fence::promotion).equals(fence().map(Fence::promotion))
                         && !hasOwnTimelineOf(fence().orElseThrow().promotion.history())
                 ? SideState.DISPLACED
                 : SideState.REPLACED;
+    }
+
+    /** Returns true if this is a half whose split had a rival, and nothing has its place any more. */
+    private boolean isLeftOut() {
+        return fence().isEmpty()
+                && !new Endings(own()).isReplaced(member.side())
+                && families.keySet().stream().anyMatch(shard -> predecessorIn(shard)
+                        .filter(side -> new Endings(families.get(shard)).isOfAnyHalf(member.history()))
+                        .flatMap(side -> new Claims(member, families.get(shard), side)
+                                .rivals()
+                                .findAny())
+                        .isPresent());
     }
 
     /** Returns true if another log has followed this shard itself, and not only its predecessor. */

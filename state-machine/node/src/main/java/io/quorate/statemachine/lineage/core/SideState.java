@@ -20,6 +20,8 @@ public enum SideState {
     OUTDATED(Right.NONE, Advice.SET_ASIDE),
     /** It is a local successor, and a rival of its predecessor has fenced it. */
     DISPLACED(Right.NONE, Advice.SET_ASIDE_OR_PROMOTE),
+    /** It is a half that was fenced, and the promotion of another half has fenced the rival since. */
+    LEFT_OUT(Right.NONE, Advice.PROMOTE_TOO),
     /** It was restored, and another side may take writes. */
     HELD(Right.NONE, Advice.REMOVE_OR_PROMOTE),
     /** It follows a primary, or waits for one. */
@@ -50,6 +52,7 @@ public enum SideState {
         PROMOTE,
         SET_ASIDE,
         SET_ASIDE_OR_PROMOTE,
+        PROMOTE_TOO,
         REMOVE_OR_PROMOTE,
         PROMOTE_IF_SILENT,
         FOLLOW_NEIGHBOR,

@@ -136,6 +136,10 @@ final class StandbyLapses {
                                         setAside(name).stream(),
                                         promotion(name, guard, "If the successor is lost or outdated").stream())
                                 .toList());
+            case PROMOTE_TOO ->
+                lapse.apply(
+                        "it was fenced with the other halves, one of which was promoted since, so no shard takes the writes of its keys",
+                        promotion(name, guard, "If you keep the halves instead of the side that had fenced them"));
             default -> Optional.empty();
         };
     }

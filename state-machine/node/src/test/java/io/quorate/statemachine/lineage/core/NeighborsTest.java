@@ -6,6 +6,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.lineage.FamilyFindings;
 import io.quorate.wal.log.Lsn;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
@@ -114,6 +115,28 @@ class NeighborsTest {
         primary.family = primary.family.declare(
                 halves.get(0).side, new Fact.GivenUp(Declarations.slotNameOf(first.side), Long.MAX_VALUE), clock.get());
         assertThat(halves).allSatisfy(half -> assertThat(inheritedBy(half)).isEmpty());
+    }
+
+    @Test
+    void aFencedHalfIsAdvisedToFollowThePromotionOfItsSibling() {
+        primary.shipTo(first);
+        first.promote(false);
+        ModelSide left = promotedLocally("s1");
+        ModelSide right = promotedLocally("s2");
+        primary.split(new Lsn(10));
+        primary.call(first);
+        Stream.of(left, right).forEach(half -> primary.family = Recorder.withPresenceOf(primary.family, half.member()));
+        FamilyMember demoted =
+                new FamilyMember(right.member().descriptor(), true, right.guard, right.history, true, Optional.empty());
+        assertThat(new Neighbors(demoted, Map.of(primary.side.shard(), primary.family)).state())
+                .isEqualTo(SideState.DISPLACED);
+
+        left.promote(false);
+        Family renewed = primary.family.with(new Family.Promotion(
+                left.side, left.member().generation(), left.history, primary.family.nextStamp(clock.get())));
+
+        assertThat(new Neighbors(demoted, Map.of(primary.side.shard(), renewed)).state())
+                .isEqualTo(SideState.LEFT_OUT);
     }
 
     @Test
