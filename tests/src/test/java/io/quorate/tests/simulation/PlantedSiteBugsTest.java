@@ -26,7 +26,7 @@ class PlantedSiteBugsTest {
             statemachine.lineage.core.Neighbors # .or(this::inheritedFence) # .or(Optional::empty) # ONE_WRITABLE_SIDE
             statemachine.lineage.core.Claims # return split.promotion().map(history -> new Claim(stored, history, stored.stamp())); # return Optional.of(new Claim(stored, stored.history(), 1L << 52)); # ONE_WRITABLE_SIDE
             statemachine.lineage.core.Neighbors # return SideState.UNLEASED; # ; # ONE_WRITABLE_SIDE
-            statemachine.lineage.core.SideState # RESERVE(Right.NONE # RESERVE(Right.PROMOTE_ITSELF # ONE_WRITABLE_SIDE
+            statemachine.lineage.core.SideState # BYPASSED(Right.NONE # BYPASSED(Right.PROMOTE_ITSELF # ONE_WRITABLE_SIDE
             statemachine.lineage.core.LocalLog # answer.namesake() # false # HEALTHY_MEANS_HEALTHY
             statemachine.lineage.FamilyFindings # declared.unfedStandbys(receivers).stream() # Stream.<Link>empty() # HEALTHY_MEANS_HEALTHY
             failover.rejoin.RemovalGate # former.banPromotion(); # ; # LAST_COPY_IS_KEPT
