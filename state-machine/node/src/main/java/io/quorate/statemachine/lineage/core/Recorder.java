@@ -2,6 +2,7 @@ package io.quorate.statemachine.lineage.core;
 
 import io.quorate.statemachine.lineage.core.Family.Presence;
 import io.quorate.statemachine.lineage.core.Family.Promotion;
+import io.quorate.statemachine.lineage.core.Family.Stage;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.LogHistory;
 import java.util.Collections;
@@ -20,7 +21,7 @@ record Recorder(SiteView site, Moment now) {
     LineageState observe(LineageState state) {
         LineageState next = state;
         for (ShardId shard : state.families().keySet()) {
-            next = withSuccessorsOf(withCopiesBeside(next, shard), shard);
+            next = withIdleLink(withSuccessorsOf(withCopiesBeside(next, shard), shard), shard);
         }
         for (ShardId shard : state.families().keySet()) {
             Family known = next.family(shard);
@@ -153,6 +154,32 @@ record Recorder(SiteView site, Moment now) {
                         state.copies()
                                 .filter(copy -> Timelines.begins(history, copy))
                                 .reduce(state.family(shard), Family::withCopy, Family::merge)))
+                .orElse(state);
+    }
+
+    /** An idle standby tells a successor in its own cluster of itself, because no other cluster may be left to pass that on. */
+    private LineageState withIdleLink(LineageState state, ShardId shard) {
+        Family family = state.family(shard);
+        if (state.families().size() < 2
+                || family.linkOf(sideOf(shard))
+                        .filter(link -> link.stage() == Stage.IDLE)
+                        .isEmpty()) {
+            return state;
+        }
+        return new LocalLog(state, site)
+                .led(shard)
+                .map(ShardView::member)
+                .flatMap(member -> member.idleLink(family)
+                        .flatMap(link -> family.promotionsAround(member.history()).stream()
+                                .filter(it -> it.side().cluster().equals(site.cluster())
+                                        && !it.side().shard().equals(shard))
+                                .max(Promotion.ORDER)
+                                .map(last -> last.side().shard())
+                                .filter(state.families()::containsKey)
+                                .map(last -> state.with(
+                                        last,
+                                        withPresenceOf(state.family(last), member)
+                                                .with(link)))))
                 .orElse(state);
     }
 
