@@ -35,6 +35,7 @@ record Action(
                         ClusterActions.ALL,
                         RebalanceActions.ALL,
                         StandbyActions.ALL,
+                        ArchiveActions.ALL,
                         SiteLossActions.ALL,
                         HandOverActions.ALL,
                         StateActions.ALL,

@@ -70,7 +70,7 @@ final class AdvisedCommand {
         if (is("standby arbiter set")) {
             filled.add(StandbyActions.ARBITER_OPTIONS);
         } else if (is("archive start")) {
-            filled.add(StandbyActions.ARCHIVE_OPTIONS);
+            filled.add(ArchiveActions.OPTIONS);
         }
         String line = Reply.confirmed(filled);
         Predicate<WriteLedger.Write> announced = givesUpData ? announcement() : write -> false;
@@ -209,7 +209,7 @@ final class AdvisedCommand {
             changed.archive = Optional.of(path);
         } else if (is("archive stop") || is("slots drop " + changed + " archive")) {
             changed.archive = Optional.empty();
-            StandbyActions.startArchive(world, changed);
+            ArchiveActions.start(world, changed);
         } else if (is("standby detach") || is("slots drop " + changed + " standby")) {
             changed.attached = false;
             StandbyActions.replaceStandby(world, changed);

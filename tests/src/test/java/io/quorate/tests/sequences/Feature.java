@@ -41,7 +41,7 @@ enum Feature {
             "standby / switchover? lose-site?",
             "standby / lose-primary? replace? start-all? rejoin?"),
     ARBITER(60, "standby? arbiter /", "standby? arbiter / promote? rejoin?", "standby? arbiter / switchover?"),
-    ARCHIVE(25, "archive / restore?"),
+    ARCHIVE(25, "archive / restore?", "archive / drill-archive? abort-restore?"),
     BACKUP(
             25,
             "backup / restore-backup?",

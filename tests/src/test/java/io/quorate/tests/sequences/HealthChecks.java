@@ -71,7 +71,7 @@ final class HealthChecks {
             return Optional.of("its arbiter does not guard both sides");
         }
         if (shard.archive.isPresent()
-                && !StandbyActions.restoredKeys(world, shard).contains(marker)) {
+                && !ArchiveActions.restoredKeys(world, shard).contains(marker)) {
             return Optional.of("a restore of its archive lacks a new write");
         }
         return StateActions.unexpired(shard)

@@ -154,6 +154,13 @@ class SequenceScenariosTest {
     }
 
     @Test
+    void anArchiveGivesAnIndependentCopyAndItsRestoreCanBeAborted() {
+        check(
+                "archive-drill",
+                "init 1 1; create s paxos a1 own; archive s; drill-archive s; abort-restore s; restore s");
+    }
+
+    @Test
     void aRestoredShardTakesNoWritesBesideItsPromotedStandby() {
         check(
                 "restored-primary",

@@ -9,9 +9,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
-import java.util.regex.Pattern;
 
-/** The operator's commands for copies outside a cluster: standbys, arbiters and archives. */
+/** The operator's commands for copies outside a cluster: standbys and arbiters. */
 final class StandbyActions {
     static final List<Action> ALL = List.of(
             onShard("standby", Feature.STANDBY, 60, StandbyActions::lacksStandby, StandbyActions::createStandby),
@@ -41,29 +40,10 @@ final class StandbyActions {
                     Feature.ARBITER,
                     25,
                     (world, shard) -> !shard.hasArbiter && isShipping(world, shard) && isWhole(world.arbiter),
-                    StandbyActions::setArbiter),
-            onShard(
-                    "archive",
-                    Feature.ARCHIVE,
-                    12,
-                    (world, shard) -> shard.archive.isEmpty() && servesLog(shard),
-                    StandbyActions::startArchive),
-            onShard(
-                    "restore",
-                    Feature.ARCHIVE,
-                    3,
-                    (world, shard) -> shard.archive.isPresent()
-                            && shard.primary == world.main
-                            && isWhole(world.main)
-                            && !world.remote.has(shard.name),
-                    StandbyActions::restore));
+                    StandbyActions::setArbiter));
 
     /** Only the operator promotes, so that the steps say which side is the primary. */
     static final String ARBITER_OPTIONS = "--promote-after 1h";
-
-    static final String ARCHIVE_OPTIONS = "--flush 1s";
-
-    private static final Pattern ARCHIVED = Pattern.compile("archive +has entry ([0-9]+)");
 
     private StandbyActions() {}
 
@@ -157,7 +137,7 @@ final class StandbyActions {
         return wanted >= 0 && Waiting.until(Waiting.BRIEFLY, () -> lsn(world.secondary(shard), shard) >= wanted);
     }
 
-    private static long lsn(Site site, Shard shard) {
+    static long lsn(Site site, Shard shard) {
         site.refresh();
         return site.leader(shard.name)
                 .flatMap(leader -> leader.replica(shard.name))
@@ -311,55 +291,5 @@ final class StandbyActions {
                         shard.primary, "standby arbiter set %s %s %s", shard, world.arbiter.seeds(), ARBITER_OPTIONS)
                 .ok();
         shard.hasArbiter |= shard.arbiterConfirmed;
-    }
-
-    static void startArchive(World world, Shard shard) {
-        Path place = world.newPath("archive");
-        if (world.run(shard.primary, "archive start %s %s %s", shard, place, ARCHIVE_OPTIONS)
-                .ok()) {
-            shard.archive = Optional.of(place);
-        }
-    }
-
-    /** Removes the shard and restores it under its name, which gives up only the writes that a trial restore lacks. */
-    private static void restore(World world, Shard shard) {
-        Set<String> archived = restoredKeys(world, shard);
-        if (archived.isEmpty()
-                || !world.run(world.main, "shards remove %s --yes", shard).mayHaveChanged()) {
-            return;
-        }
-        world.ledger.release(write -> write.shard().equals(shard.name) && !archived.contains(write.key()));
-        restoreArchive(world, shard, shard.name, 3);
-        shard.loseCopies();
-    }
-
-    /** Resumes the command if it is killed. */
-    private static Reply restoreArchive(World world, Shard shard, String name, int replicas) {
-        String command = "restore %s --archive %s --nodes %s";
-        Object[] arguments = {
-            name,
-            shard.archive.orElseThrow(),
-            shard.primary.working().limit(replicas).toList()
-        };
-        Reply reply = world.run(shard.primary, command, arguments);
-        return reply.code() == Reply.KILLED ? world.run(shard.primary, command + " --resume", arguments) : reply;
-    }
-
-    /** Restores the archive into a temporary shard, and returns that shard's keys. */
-    static Set<String> restoredKeys(World world, Shard shard) {
-        Site site = shard.primary;
-        // A restore is expensive, so the flush gets time first. The slot's own confirmation is always one entry ahead
-        // of it.
-        long wanted = lsn(site, shard) - 1;
-        Waiting.until(Waiting.BRIEFLY, () -> ARCHIVED.matcher(
-                        world.run(site, "standby list %s", shard).text())
-                .results()
-                .anyMatch(match -> Long.parseLong(match.group(1)) >= wanted));
-        if (!restoreArchive(world, shard, "copy", 1).mayHaveChanged()) {
-            return Set.of();
-        }
-        Set<String> keys = LossChecks.scan(site, "copy", shard.application);
-        world.run(site, "shards remove copy --yes");
-        return keys;
     }
 }
