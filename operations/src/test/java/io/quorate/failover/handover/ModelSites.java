@@ -14,7 +14,9 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -26,6 +28,10 @@ final class ModelSites {
 
     final ModelWorld world;
     final List<ModelSite> all = new ArrayList<>();
+
+    /** What answers at addresses that are no site's own: a proxy, or a further node without replicas. */
+    final Map<String, ModelSite> otherAddresses = new HashMap<>();
+
     final ModelArbiter arbiter = new ModelArbiter();
     final List<String> trace = new ArrayList<>();
     final SiteRules rules;
@@ -58,6 +64,7 @@ final class ModelSites {
         return all.stream()
                 .filter(site -> site.cluster.address.equals(address))
                 .findAny()
+                .or(() -> Optional.ofNullable(otherAddresses.get(address)))
                 .orElseThrow();
     }
 

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.lineage.core.Endings;
+import io.quorate.statemachine.lineage.core.Fact;
 import io.quorate.statemachine.lineage.core.Family;
 import io.quorate.statemachine.lineage.core.Family.Attachment;
 import io.quorate.statemachine.lineage.core.Family.Link;
@@ -52,6 +53,11 @@ public final class FamilyNotes {
                         standby.shard(), runner.log(key.root()).introduction(primary, attachment, port.now()))
                 .answer();
         answer.ifPresent(it -> runner.run(key.root(), new LineageEvent.Introduced(key.shard(), it.family())));
+        if (store.has(key)
+                && answer.filter(it -> it.cluster().equals(port.cluster())).isPresent()) {
+            runner.run(
+                    key.root(), new LineageEvent.Reported(key.shard(), new Fact.LocalStandby(standby.shard(), true)));
+        }
         port.flush();
         Optional<Side> attached =
                 answer.map(it -> new Side(it.cluster(), standby.shard())).filter(side -> !isDropped(key, side));

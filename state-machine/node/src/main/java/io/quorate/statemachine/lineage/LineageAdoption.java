@@ -2,6 +2,7 @@ package io.quorate.statemachine.lineage;
 
 import io.quorate.statemachine.lineage.core.FamilyKey;
 import io.quorate.statemachine.lineage.core.FamilyMember;
+import io.quorate.statemachine.lineage.core.FamilyNote;
 import io.quorate.statemachine.lineage.core.LineageEvent;
 import io.quorate.statemachine.lineage.core.Partner;
 import io.quorate.statemachine.lineage.core.ShardRole;
@@ -11,11 +12,14 @@ import io.quorate.topology.ClusterId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BinaryOperator;
+import java.util.stream.Collectors;
 
 /** Decides whether restored shards join their originals' families, or become independent copies. Thread-safe. */
 public final class LineageAdoption {
@@ -59,7 +63,7 @@ public final class LineageAdoption {
                         new Side(origin, item.key().shard())))
                 .toList();
         Map<FamilyKey, ShardRole> roles = new HashMap<>();
-        runner.probe(originals, PROBE_MILLIS)
+        ask(originals)
                 .forEach((partner, answer) ->
                         roles.merge(partner.key(), answer.role(), BinaryOperator.maxBy(Comparator.naturalOrder())));
         List<CompletableFuture<Void>> calls = new ArrayList<>();
@@ -67,7 +71,7 @@ public final class LineageAdoption {
             ShardRole now = roles.get(item.key());
             FamilyKey key = item.key();
             if (now == null || now.compareTo(item.role()) < 0) {
-                runner.run(key.root(), new LineageEvent.Adopted(key.shard(), item.family(), origin));
+                runner.run(key.root(), new LineageEvent.Adopted(key.shard(), item.family(), origin, item.role()));
                 if (now != null && item.isBare()) {
                     // The original may have got a successor since.
                     calls.add(runner.run(key.root(), new LineageEvent.Announce(key.shard())));
@@ -79,6 +83,23 @@ public final class LineageAdoption {
         LineageRunner.await(
                 CompletableFuture.allOf(calls.toArray(CompletableFuture<?>[]::new)), LineageRunner.WAIT_MILLIS);
         runner.share();
+    }
+
+    /** A shard may have moved since its backup. If no node that answers has it, the other nodes that they name are asked too. */
+    private Map<Partner, FamilyNote.Answer> ask(List<Partner> originals) {
+        Map<Partner, FamilyNote.Answer> answers = new HashMap<>(runner.probe(originals, PROBE_MILLIS));
+        Set<FamilyKey> found = answers.entrySet().stream()
+                .filter(it -> it.getValue().role() != ShardRole.NONE)
+                .map(it -> it.getKey().key())
+                .collect(Collectors.toSet());
+        Set<Partner> others = answers.entrySet().stream()
+                .filter(it -> !found.contains(it.getKey().key()))
+                .flatMap(it -> Partner.allOf(
+                        it.getKey().key(), it.getValue().family(), it.getKey().side()))
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+        originals.forEach(others::remove);
+        answers.putAll(runner.probe(List.copyOf(others), LineageRunner.WAIT_MILLIS));
+        return answers;
     }
 
     /** A cluster that has all the addresses of a shard without a family would only call itself. */

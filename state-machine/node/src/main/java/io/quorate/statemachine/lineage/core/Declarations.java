@@ -52,9 +52,16 @@ public record Declarations(FamilyMember member, Family family) {
         return family.facts(member.side(), Fact.LocalStandby.class).findAny().isPresent();
     }
 
-    /** Returns a family in which a side that had been detached takes part again, because it restores the backup of one that was not. */
-    static Family withRestore(Family family, Side side, Side origin, long nowMillis) {
-        return family.isDetached(origin) ? family : withReturn(family, side, nowMillis);
+    /**
+     * Returns a family in which a side that had been detached takes part again, because it restores the backup of one that was not. An
+     * independent copy that is restored elsewhere takes part again too, as with a standby; its history keeps it apart from its original.
+     */
+    static Family withRestore(Family family, Side side, Side origin, ShardRole role, long nowMillis) {
+        boolean ofCopy = role == ShardRole.PRIMARY
+                && !origin.equals(side)
+                && family.copies().contains(family.historyOf(origin));
+        Family next = ofCopy ? withReturn(family, origin, nowMillis) : family;
+        return next.isDetached(origin) ? next : withReturn(next, side, nowMillis);
     }
 
     /** Returns a family in which a side takes part again, if it had been detached. */
@@ -204,9 +211,13 @@ public record Declarations(FamilyMember member, Family family) {
                 .filter(link -> !isGivenUp(family, member.side().cluster(), link.standby(), link.stamp()));
     }
 
-    /** Another standby in this cluster reports itself, until it stands down. */
+    /** Another standby in this cluster reports itself, until it stands down. Its link is outdated after this shard has attached it. */
     private boolean isLeftIdle(Link link) {
-        return link.stage() == Stage.IDLE && !link.standby().equals(member.side());
+        return link.stage() == Stage.IDLE
+                && !link.standby().equals(member.side())
+                && family.declared(member.side(), Fact.LocalStandby.class)
+                        .noneMatch(slot ->
+                                slot.fact().shard().equals(link.standby().shard()) && slot.stamp() > link.stamp());
     }
 
     /** The halves of a split report the same standby, so giving it up at one of them is enough. */

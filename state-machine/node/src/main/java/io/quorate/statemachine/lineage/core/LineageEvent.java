@@ -46,7 +46,7 @@ public sealed interface LineageEvent {
     /** The result of {@link LineageAction.StandDown}. */
     record StoodDown(ShardId shard, Link confirmation) implements Addition {}
 
-    /** A duty that the shard's family had noted is done. */
+    /** The node has found a fact about one of its shards, such as that a duty is done. */
     record Reported(ShardId shard, Fact fact) implements Addition {}
 
     /** The metadata leader has read the messages of each shard's unacknowledged losses. */
@@ -55,8 +55,8 @@ public sealed interface LineageEvent {
     /** The metadata leader says which backup schedule the cluster has, or should have. */
     record ScheduleSet(Optional<Schedule> schedule) implements Addition {}
 
-    /** A restore has brought the family of a shard that replaces its original. */
-    record Adopted(ShardId shard, Family family, ClusterId origin) implements Addition {}
+    /** A restore has brought the family of a shard that replaces its original, which had this role. */
+    record Adopted(ShardId shard, Family family, ClusterId origin, ShardRole role) implements Addition {}
 
     /** The shard that is being restored under this name, or else the next one, is an independent copy. */
     record Separated(ShardId shard) implements Addition {}

@@ -107,7 +107,7 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
             return state.with(
                     it.shard(),
                     Declarations.withRestore(
-                            joined, log.sideOf(it.shard()), new Side(it.origin(), it.shard()), nowMillis));
+                            joined, log.sideOf(it.shard()), new Side(it.origin(), it.shard()), it.role(), nowMillis));
         } else if (event instanceof LineageEvent.Separated it) {
             SiteView site = log.site();
             long generation = Math.max(

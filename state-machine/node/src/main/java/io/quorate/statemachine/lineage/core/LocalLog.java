@@ -88,10 +88,11 @@ public record LocalLog(LineageState state, SiteView site) {
         return successorsOf(shard, split).anyMatch(half -> !half.member().standby() || half.hearsPrimary());
     }
 
-    /** Returns what this node answers to a note for a shard name. */
+    /** Returns what this node answers to a note for a shard name. An empty note is a question, and always gets the cluster's addresses. */
     public FamilyNote.Answer answerTo(FamilyNote note, ShardId shard) {
-        Family family =
-                note.family().equals(Family.EMPTY) ? withCopiesBeside(state.family(shard)) : state.family(shard);
+        Family family = note.family().equals(Family.EMPTY)
+                ? withCopiesBeside(state.family(shard)).with(new Family.Site(sideOf(shard), 0, site.addresses()))
+                : state.family(shard);
         boolean namesake = site.replica(shard)
                 .filter(replica -> !replica.member().standby() && !holdsLog(replica))
                 .isPresent();

@@ -61,10 +61,20 @@ record Recorder(SiteView site, Moment now) {
         FamilyMember member = replica.member();
         Set<ShardId> local = replica.receivers().stream()
                 .filter(receiver -> !receiver.shard().equals(member.side().shard()))
-                .filter(receiver -> !Collections.disjoint(receiver.addresses(), site.addresses()))
+                .filter(receiver -> isLocal(family, member.side(), receiver))
                 .map(Receiver::shard)
                 .collect(Collectors.toSet());
         return new Declarations(member, family).withLocalStandbys(local, dropped, now.wallMillis());
+    }
+
+    /** A slot may name an HTTP port or a proxy. Then only the standby's answer has shown that it is in this cluster. */
+    private boolean isLocal(Family family, Side primary, Receiver receiver) {
+        return !Collections.disjoint(receiver.addresses(), site.addresses())
+                || family.facts(primary, Fact.LocalStandby.class)
+                                .anyMatch(new Fact.LocalStandby(receiver.shard(), true)::equals)
+                        && family.linksFrom(primary).stream()
+                                .allMatch(link ->
+                                        Collections.disjoint(link.attachment().addresses(), receiver.addresses()));
     }
 
     /** Makes this cluster a side of the family, if it is none yet. */

@@ -5,7 +5,9 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.ship.LogHistory;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /** The transitions for what commands and senders report of a replica. */
 record ReplicaEvents(LineageState state, SiteView site, Moment now) {
@@ -43,10 +45,15 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         throw new AssertionError("unhandled: " + event);
     }
 
-    /** Changes a shard's family, if it has one. A guard needs a family even if the standby's release keeps none. */
+    /**
+     * Changes a shard's family, if it has one. A guard needs a family even if the standby's release keeps none. So does a split shard, because
+     * after its removal nothing else tells its restored copies of the halves.
+     */
     private LineageState change(FamilyMember member, UnaryOperator<Family> change) {
         ShardId shard = member.side().shard();
-        return state.families().containsKey(shard) || member.guard().needsLease()
+        return state.families().containsKey(shard)
+                        || member.guard().needsLease()
+                        || member.splitAfter().isPresent()
                 ? state.with(shard, change.apply(state.family(shard)))
                 : state;
     }
@@ -58,11 +65,7 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         Recorder recorder = new Recorder(site, now);
         Neighbors before = new Neighbors(member, state.families());
         Optional<LogHistory> copy = member.lastPromotion(before.own())
-                .filter(history -> before.isDetachedLocally()
-                        && before.own()
-                                .promotionOf(member.side())
-                                .filter(it -> Timelines.begins(history, it.history()))
-                                .isEmpty());
+                .filter(history -> before.isDetachedLocally() && !wasPromotedBefore(member, before.own(), history));
         if (copy.isPresent()) {
             return state.with(shard, recorder.recorded(before.own().withCopy(copy.get()), replica));
         }
@@ -82,6 +85,16 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         Family family = next.family(shard);
         return next.with(
                 shard, recorder.recorded(itself ? member.takeOver(family, now.wallMillis()) : family, replica));
+    }
+
+    /** Only the first promotion after a detachment makes a copy. A later one competes with that copy's own standbys. */
+    private static boolean wasPromotedBefore(FamilyMember member, Family own, LogHistory promoted) {
+        List<UUID> groups = Timelines.groupsOf(member.descriptor());
+        return Stream.concat(
+                        own.promotionOf(member.side()).map(Family.Promotion::history).stream(),
+                        own.copies().stream()
+                                .filter(copy -> !copy.equals(promoted) && groups.contains(Timelines.lastGroupOf(copy))))
+                .anyMatch(earlier -> Timelines.begins(promoted, earlier));
     }
 
     /** The former primary may be down, so its successor records the replacement in its place. */

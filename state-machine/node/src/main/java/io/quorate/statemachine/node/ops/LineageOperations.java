@@ -29,7 +29,7 @@ public final class LineageOperations {
             AdminOperation.change("lineage.separate", Copy.class, Empty.class);
 
     /** How long {@link #ADOPT} may wait for silent nodes. A caller adds that to its timeout. */
-    public static final Duration ADOPTION = Duration.ofSeconds(16);
+    public static final Duration ADOPTION = Duration.ofSeconds(19);
 
     /** The error of a restored shard that stays a standby, because another side may take writes. */
     public static final String RESTORE_FENCED = "RESTORE_FENCED";
