@@ -5,6 +5,7 @@ import static io.quorate.failover.handover.ModelSite.SECOND;
 import static io.quorate.failover.handover.ModelSite.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.lineage.SavedFamily;
 import io.quorate.statemachine.lineage.core.ShardRole;
@@ -135,6 +136,17 @@ class SiteScenariosTest {
         ModelReplica copy = restore(a, saved, original.shard(), b);
 
         assertThat(copy.neighbors().state()).isEqualTo(SideState.COPY);
+    }
+
+    @Test
+    void theArchiveOfADemotedShardGivesNoIndependentCopy() {
+        original.shard().demote(new LogOps.Demote(SHARD, Optional.empty(), Optional.empty()));
+        ModelReplica restored = restore(original, b);
+        assertThat(restored.neighbors().state()).isEqualTo(SideState.PRIMARY);
+
+        promote(original);
+
+        assertThat(restored.shard().isWritable()).isFalse();
     }
 
     @Test

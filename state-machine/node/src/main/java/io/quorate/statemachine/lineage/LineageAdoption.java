@@ -35,7 +35,7 @@ public final class LineageAdoption {
     public Optional<ArchiveOrigin> originOf(ShardView replica) {
         FamilyMember member = replica.member();
         // A former primary no longer serves, even if it answers.
-        ShardRole role = member.standby() && !member.replaced() ? ShardRole.STANDBY : ShardRole.PRIMARY;
+        ShardRole role = member.followsOther() ? ShardRole.STANDBY : ShardRole.PRIMARY;
         return member.key()
                 .map(key -> new ArchiveOrigin(
                         runner.port.cluster(),

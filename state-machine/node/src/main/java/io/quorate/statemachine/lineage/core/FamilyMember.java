@@ -44,6 +44,13 @@ public record FamilyMember(
         return descriptor.generation().value() != generation();
     }
 
+    /** Returns true for a standby whose last timeline is another shard's, unlike a primary that was demoted or replaced. */
+    public boolean followsOther() {
+        return standby
+                && !replaced
+                && (history.life() == 0 || !Timelines.groupsOf(descriptor).contains(Timelines.lastGroupOf(history)));
+    }
+
     public Side side() {
         return new Side(descriptor.cluster(), descriptor.shard());
     }
