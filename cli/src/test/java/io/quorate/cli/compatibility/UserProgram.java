@@ -45,13 +45,21 @@ record UserProgram(Path classes) {
         return Files.readAllLines(results);
     }
 
+    /** A program counts as hung after ten minutes without output. A build may take longer than that, so it gets up to an hour. */
     static void awaitSuccess(Process process, Path log) throws IOException, InterruptedException {
         try {
-            boolean succeeded = process.waitFor(10, TimeUnit.MINUTES) && process.exitValue() == 0;
+            long seen = 0;
+            for (int waits = 0;
+                    waits < 6 && !process.waitFor(10, TimeUnit.MINUTES) && Files.size(log) > seen;
+                    waits++) {
+                seen = Files.size(log);
+            }
+            boolean succeeded = !process.isAlive() && process.exitValue() == 0;
             assertThat(succeeded)
                     .withFailMessage("%s failed; %s says:%n%s", process, log, Files.readString(log))
                     .isTrue();
         } finally {
+            process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();
         }
     }
