@@ -184,20 +184,4 @@ class SiteScenariosTest {
 
         assertThat(local.shard().isWritable()).isFalse();
     }
-
-    @Test
-    void anIdleStandbyThatHasBecomeADrillIsNoLongerReported() {
-        ModelReplica successor = attach(original, b, SHARD);
-        ModelReplica idle = attach(original, b, SECOND);
-        a.remove(original);
-        sites.settle();
-        promote(successor);
-        assertThat(codesAt(b)).isNotEmpty();
-
-        attach(successor, b, SECOND);
-        detach(successor, idle);
-        promote(idle);
-
-        assertThat(codesAt(b)).isEmpty();
-    }
 }

@@ -211,13 +211,9 @@ public record Declarations(FamilyMember member, Family family) {
                 .filter(link -> !isGivenUp(family, member.side().cluster(), link.standby(), link.stamp()));
     }
 
-    /** Another standby in this cluster reports itself, until it stands down. Its link is outdated after this shard has attached it. */
+    /** Another standby in this cluster reports itself, until it stands down. */
     private boolean isLeftIdle(Link link) {
-        return link.stage() == Stage.IDLE
-                && !link.standby().equals(member.side())
-                && family.declared(member.side(), Fact.LocalStandby.class)
-                        .noneMatch(slot ->
-                                slot.fact().shard().equals(link.standby().shard()) && slot.stamp() > link.stamp());
+        return link.stage() == Stage.IDLE && !link.standby().equals(member.side());
     }
 
     /** The halves of a split report the same standby, so giving it up at one of them is enough. */
