@@ -7,6 +7,10 @@ import static org.awaitility.Awaitility.await;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.cli.plugin.SampleJars;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Nodes n1 to n3 load an application from a jar. Node n4 and the commands do not have it. */
@@ -57,6 +62,35 @@ class OwnApplicationTest {
         Path file = Files.write(directory.resolve("command"), new byte[] {-1, '\r', '\n'});
         assertThat(cluster.run("app append memo --encoding hex --input " + file))
                 .isEqualTo("ff0d0a");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"notes, app append %s note", "log, log append %s --input %s"})
+    void anAppendNamesTheSynchronousStandbyThatLacksIt(String application, String template) throws IOException {
+        String primary = application + "-primary";
+        String standby = application + "-standby";
+        String append = template.formatted(primary, Files.writeString(directory.resolve("lines"), "one\ntwo\n"));
+        cluster.run("shards create %s --application %s --nodes n1".formatted(primary, application));
+        cluster.run("standby create %s --application %s --nodes n2".formatted(standby, application));
+        cluster.run("standby attach %s %s --as %s --wait".formatted(primary, cluster.address(2), standby));
+        assertThat(cluster.run(append + " --json")).contains("\"missing\":[]");
+
+        cluster.run("slots pause " + primary + " standby");
+        invalidateStandbySlot(new ShardId(primary));
+
+        assertThat(cluster.printed(ExitCode.PARTLY.status(), append)).contains("but not yet on [standby standby]");
+        assertThat(cluster.printed(ExitCode.PARTLY.status(), append + " --json"))
+                .contains("\"missing\":[\"standby standby\"]");
+        cluster.run("shards remove " + standby + " --yes");
+        cluster.run("shards remove " + primary + " --yes");
+    }
+
+    /** Writes do not wait for the standby of such a slot, so no deadline has to pass. */
+    private static void invalidateStandbySlot(ShardId shard) {
+        try (ClusterAdmin admin = cluster.admin()) {
+            Lsn confirmed = new Lsn(admin.typed().slots(shard).get(0).confirmed());
+            admin.typed().changeSlot(shard, new SlotCommand(SlotCommand.Operation.INVALIDATE, "standby", confirmed, 0));
+        }
     }
 
     @Test

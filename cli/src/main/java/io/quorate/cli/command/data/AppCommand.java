@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Parameters;
         subcommands = {AppCommand.Append.class, AppCommand.Query.class})
 public final class AppCommand extends CommandGroup {
     /** Reads one request, and prints the application's answer. */
-    abstract static class Request extends OnOneShard implements Runnable {
+    abstract static class Request extends OnOneShard implements Callable<Integer> {
         @Parameters(
                 index = "1",
                 arity = "0..1",
@@ -67,26 +68,25 @@ public final class AppCommand extends CommandGroup {
                         "Take SHARD for a route, and send to the shard of this key, which is written like VALUE. Repeat it for each key of the request. Default: none")
         private List<String> routeKeys = List.of();
 
-        abstract void send(ShardClient client, Bytes request);
+        abstract ExitCode send(ShardClient client, Bytes request);
 
         @Override
-        public void run() {
+        public Integer call() {
             if ((value == null) == (input == null)) {
                 throw new CommandFailure(ExitCode.USAGE, "give either VALUE or --input");
             }
             Bytes request = input == null ? encoding.argument("VALUE", value) : readInput();
             if (!routeKeys.isEmpty()) {
-                sendByRoute(request);
-                return;
+                return sendByRoute(request).status();
             }
             ShardDescriptor found = cluster().find(output()::progress, shard());
             ShardKinds.requireCustom(found);
             try (QuorateClient client = cluster().client(found)) {
-                send(client.shard(shard()), request);
+                return send(client.shard(shard()), request).status();
             }
         }
 
-        private void sendByRoute(Bytes request) {
+        private ExitCode sendByRoute(Bytes request) {
             List<Bytes> keys = routeKeys.stream()
                     .map(key -> encoding.argument("--route-key", key))
                     .toList();
@@ -94,7 +94,7 @@ public final class AppCommand extends CommandGroup {
                 Router router = Router.open(client, shard().value());
                 ShardKinds.requireCustom(cluster()
                         .find(output()::progress, router.at(keys.get(0)).id()));
-                send(router.atAll(keys), request);
+                return send(router.atAll(keys), request);
             }
         }
 
@@ -106,7 +106,7 @@ public final class AppCommand extends CommandGroup {
             }
         }
 
-        void print(Lsn lsn, Bytes answer) {
+        void print(Lsn lsn, Bytes answer, Map<String, ?> furtherFields) {
             if (!output().json() && encoding == Encoding.TEXT) {
                 output().data(answer);
                 return;
@@ -114,6 +114,7 @@ public final class AppCommand extends CommandGroup {
             Map<String, Object> json = new LinkedHashMap<>();
             json.put("lsn", lsn.value());
             JsonText.put(json, "value", answer);
+            json.putAll(furtherFields);
             output().print(json, encoding.field(answer));
         }
     }
@@ -130,9 +131,14 @@ public final class AppCommand extends CommandGroup {
             })
     static final class Append extends Request {
         @Override
-        void send(ShardClient client, Bytes request) {
+        ExitCode send(ShardClient client, Bytes request) {
             Committed committed = Outcomes.committed(client.appendAndWait(request));
-            print(committed.lsn(), committed.result().value());
+            print(committed.lsn(), committed.result().value(), Map.of("missing", committed.missing()));
+            if (committed.missing().isEmpty()) {
+                return ExitCode.OK;
+            }
+            output().progress("lsn " + committed.lsn() + ", committed, but not yet on " + committed.missing());
+            return ExitCode.PARTLY;
         }
     }
 
@@ -146,14 +152,15 @@ public final class AppCommand extends CommandGroup {
         private ReadOptions read;
 
         @Override
-        void send(ShardClient client, Bytes request) {
+        ExitCode send(ShardClient client, Bytes request) {
             QueryResult result;
             try {
                 result = client.queryAndWait(request, read.consistency(), read.preference());
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.REFUSED, "the query was refused: " + e.getMessage(), e);
             }
-            print(result.applied(), result.value());
+            print(result.applied(), result.value(), Map.of());
+            return ExitCode.OK;
         }
     }
 }

@@ -6,8 +6,10 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Outcomes;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Lsn;
 import java.util.Optional;
+import java.util.Set;
 
 /** What became of the entries of one input, told in their order. */
 final class AppendTally {
@@ -17,6 +19,7 @@ final class AppendTally {
     private long entries;
     private long appended;
     private Lsn last = Lsn.ZERO;
+    private Set<String> missing = Set.of();
     private long firstFailed;
     private CommandFailure failure;
     /** The last entry, from the first failed one on, that is or may be in the log; 0 if there is none. */
@@ -30,11 +33,12 @@ final class AppendTally {
     void settle(AppendOutcome outcome) {
         entries++;
         try {
-            Lsn lsn = Outcomes.committed(outcome).lsn();
+            Committed committed = Outcomes.committed(outcome);
             if (failed()) {
                 lastUndecided = entries;
             } else {
-                last = lsn;
+                last = committed.lsn();
+                missing = committed.missing();
                 appended++;
             }
         } catch (CommandFailure e) {
@@ -58,6 +62,11 @@ final class AppendTally {
         return last;
     }
 
+    /** Returns the synchronous standbys that lack the last of them. A standby that has it also has all earlier ones. */
+    Set<String> missing() {
+        return missing;
+    }
+
     /** Whether an entry was not appended, or may not have been. */
     boolean failed() {
         return failure != null;
@@ -69,7 +78,8 @@ final class AppendTally {
                 ? "no entry was appended"
                 : Amount.entries(appended)
                         + (appended == 1 ? " was appended, at lsn " : " were appended, the last at lsn ")
-                        + last;
+                        + last
+                        + (missing.isEmpty() ? "" : ", but not yet on " + missing);
     }
 
     /** Entries at the start of the input that a further run must skip, at least. */

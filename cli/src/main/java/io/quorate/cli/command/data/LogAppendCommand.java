@@ -159,8 +159,9 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
         json.put("appended", tally.appended());
         json.put("lastLsn", tally.last().value());
         if (failure.isEmpty()) {
+            json.put("missing", tally.missing());
             output().print(json, tally.text());
-            return ExitCode.OK;
+            return tally.missing().isEmpty() ? ExitCode.OK : ExitCode.PARTLY;
         }
         ExitCode code = failure.get().code();
         String message = failure.get().getMessage() + "; " + tally.resume(shard());
@@ -170,6 +171,7 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
         json.put("skip", tally.done());
         json.put("undecided", tally.undecided());
         json.put("error", ErrorReport.json(code, message));
+        json.put("missing", tally.missing());
         output().line(Output.toJson(json));
         return code;
     }

@@ -10,6 +10,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class AppendTallyTest {
@@ -27,6 +28,16 @@ class AppendTallyTest {
         tally.settle(committed(6));
         assertThat(tally.text()).isEqualTo("2 entries were appended, the last at lsn 6");
         assertThat(tally.result()).isEmpty();
+    }
+
+    @Test
+    void aStandbyIsMissingUntilItHasTheLastEntry() {
+        tally.settle(new AppendOutcome.Committed(new Lsn(4), ApplyResult.of(Bytes.EMPTY), Set.of("standby far")));
+        assertThat(tally.missing()).containsExactly("standby far");
+        assertThat(tally.text()).isEqualTo("1 entry was appended, at lsn 4, but not yet on [standby far]");
+
+        tally.settle(committed(5));
+        assertThat(tally.missing()).isEmpty();
     }
 
     @Test
