@@ -287,8 +287,10 @@ class LineageTest {
                             .doesNotContain("shard drill of"));
         }
         for (String shard : List.of("plain", "archived")) {
-            nodes.run("standby demote " + shard + " --yes" + atA);
+            assertThat(nodes.attempt("standby demote " + shard + " --yes" + atA).err())
+                    .contains("may have writes which that side lacks");
         }
+        nodes.run("standby demote drill --yes" + atA);
         // The outdated original is split, which must not stop the restored shard.
         nodes.run("standby detach s --yes" + atA);
         nodes.run("topology apply " + Files.writeString(directory.resolve("route.yaml"), "routes: {r: {hash: [s]}}")
@@ -297,9 +299,14 @@ class LineageTest {
         awaitFinding("one of the two was split", "standby demote", atC);
         nodes.run("kv put s second restored" + atC);
 
+        awaitFinding("one of the two was split", "standby demote", atA);
         nodes.run("standby demote s-a --yes" + atA);
         nodes.run("standby demote s-b --yes" + atA);
         nodes.eventually("status" + atC);
+        await().atMost(LocalCluster.TIMEOUT).untilAsserted(() -> assertThat(nodes.run("losses list" + atA))
+                .contains("plain-", "archived-", "s-a-", "s-b-")
+                .doesNotContain("drill-"));
+        awaitFinding("may have writes which that side lacks", "losses acknowledge", atA);
     }
 
     /** Archives a shard of node a, and returns the command that restores it under its name. */

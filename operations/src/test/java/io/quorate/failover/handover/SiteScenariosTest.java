@@ -5,6 +5,7 @@ import static io.quorate.failover.handover.ModelSite.SECOND;
 import static io.quorate.failover.handover.ModelSite.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.lineage.SavedFamily;
@@ -123,6 +124,60 @@ class SiteScenariosTest {
 
         assertThat(codesAt(b)).containsExactly(ClusterFinding.Code.TWO_SIDES);
         assertThat(HALVES).allMatch(half -> a.find(half).orElseThrow().servesClients());
+    }
+
+    @Test
+    void theDemotionOfEachOutdatedHalfRecordsAPossibleLoss() {
+        a.up = false;
+        restore(original, b);
+        a.start();
+        sites.settle();
+        assertThat(commands.split(original)).isTrue();
+        sites.settle();
+
+        for (ShardId half : HALVES) {
+            assertThat(demote(a.find(half).orElseThrow()))
+                    .singleElement()
+                    .asString()
+                    .contains(b.cluster().toString());
+        }
+        sites.settle();
+
+        assertThat(a.losses).extracting(PossibleLoss::shard).containsExactlyElementsOf(HALVES);
+        assertThat(codesAt(a)).isEmpty();
+        assertThat(codesAt(b)).isEmpty();
+    }
+
+    @Test
+    void onlyTheFirstOfTwoWritableSidesRecordsALossWhenItIsDemoted() {
+        a.up = false;
+        ModelReplica restored = restore(original, b);
+        a.start();
+        sites.settle();
+
+        assertThat(demote(restored)).hasSize(1);
+        assertThat(demote(restored)).isEmpty();
+        sites.settle();
+        assertThat(demote(original)).isEmpty();
+
+        assertThat(b.losses).extracting(PossibleLoss::shard).containsExactly(SHARD);
+        assertThat(a.losses).isEmpty();
+    }
+
+    @Test
+    void aDemotionBesideAStandbyAndAnIndependentCopyRecordsNoLoss() {
+        attach(original, b, SHARD);
+        assertThat(restore(original, c).servesClients()).isTrue();
+        sites.settle();
+
+        assertThat(demote(original)).isEmpty();
+        assertThat(a.losses).isEmpty();
+    }
+
+    private static List<String> demote(ModelReplica replica) {
+        List<String> warnings = replica.site.lineage.beforeDemotion(replica);
+        replica.shard().demote(new LogOps.Demote(replica.id, Optional.empty(), Optional.empty()));
+        return warnings;
     }
 
     @Test

@@ -206,7 +206,7 @@ public final class HostedLineage implements LineagePort, AutoCloseable {
             recorder.ifPresent(it -> it.accept(loss));
             return recorder.isPresent();
         } catch (AdminException e) {
-            log.warn("[{}] cannot record what it lacks of its predecessor yet: {}", loss.shard(), e.getMessage());
+            log.warn("[{}] cannot record a possible loss now: {}", loss.shard(), e.getMessage());
             return false;
         }
     }

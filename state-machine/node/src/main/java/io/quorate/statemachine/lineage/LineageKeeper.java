@@ -4,6 +4,7 @@ import static io.quorate.statemachine.lineage.LineageRunner.WAIT_MILLIS;
 import static io.quorate.statemachine.lineage.LineageRunner.await;
 
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.lineage.core.ArbiterLoss;
 import io.quorate.statemachine.lineage.core.Declarations;
@@ -202,6 +203,29 @@ public final class LineageKeeper {
                 .ifPresent(other ->
                         notes.add("shard " + other + " was promoted in place of the same primary, and is not fenced"));
         return notes;
+    }
+
+    /**
+     * Records a possible loss for each side that takes writes beside a primary which an operator is about to demote. The demotion ends the
+     * finding about the two sides, and nothing else would name the writes that stay behind. Blocking.
+     *
+     * @return the warnings for the operator
+     */
+    public List<String> beforeDemotion(ShardView replica) {
+        FamilyMember member = replica.member();
+        if (member.standby() || member.key().isEmpty()) {
+            return List.of();
+        }
+        List<PossibleLoss> losses = runner.log(member.key().get().root()).rivalsOf(member).stream()
+                .map(rival -> LossOps.ofDemotion(
+                        member.descriptor(),
+                        member.history().life(),
+                        rival.toString(),
+                        port.now().wallMillis()))
+                .toList();
+        return losses.stream()
+                .map(loss -> loss.message() + (port.record(loss) ? "" : ". 'quorate status' will not report this"))
+                .toList();
     }
 
     /** Returns why a standby must not be promoted: its successor was split, and a half answers that it takes writes. Blocking. */

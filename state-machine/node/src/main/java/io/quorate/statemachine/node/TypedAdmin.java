@@ -269,7 +269,8 @@ public final class TypedAdmin {
                 it.diverged(),
                 it.primary(),
                 it.heardMillis(),
-                ArchiveEndings.afterDemotion(calls, shard));
+                Stream.concat(it.notCarriedOver().stream(), ArchiveEndings.afterDemotion(calls, shard).stream())
+                        .toList());
     }
 
     /**

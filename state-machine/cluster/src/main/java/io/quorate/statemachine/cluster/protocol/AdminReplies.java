@@ -92,7 +92,7 @@ public final class AdminReplies {
      * @param lsn its own first entry after a promotion, and its last entry after a demotion
      * @param primary how far the former primary was when it was last heard, {@code heardMillis} ago
      * @param notCarriedOver what a promoted standby lacks of its former primary, such as voters, standbys and striped files; after a
-     *     demotion, the entries that the shard's archives lack
+     *     demotion, the entries that the shard's archives or another writable side lack
      */
     public record Switchover(
             @IfSet boolean guarded,

@@ -123,6 +123,23 @@ public final class LossOps {
     }
 
     /**
+     * Describes a primary that is demoted while another side takes writes too.
+     *
+     * @param timeline the number of the primary's timelines, which tells this demotion from its others
+     * @param rival names the other side
+     */
+    public static PossibleLoss ofDemotion(ShardDescriptor shard, int timeline, String rival, long nowMillis) {
+        return new PossibleLoss(
+                id(shard, "demotion " + shard.groupId() + " " + timeline + " " + rival),
+                shard.shard(),
+                Optional.empty(),
+                Optional.empty(),
+                "this shard was demoted while " + rival
+                        + " also took writes, so it may have writes which that side lacks; read them here before you remove the shard",
+                nowMillis);
+    }
+
+    /**
      * Describes a gap in the target of a mirror.
      *
      * @param event tells this gap from the target's others

@@ -167,6 +167,21 @@ public record LocalLog(LineageState state, SiteView site) {
         return List.copyOf(rivals.values());
     }
 
+    /** Returns the sides that take writes beside a primary, or beside the shards whose place it has taken in its own cluster. */
+    public List<Side> rivalsOf(FamilyMember primary) {
+        return namesOf(primary)
+                .flatMap(shard -> rivalsOf(shard).stream())
+                .map(Partner::side)
+                .distinct()
+                .toList();
+    }
+
+    private Stream<ShardId> namesOf(FamilyMember member) {
+        return Stream.concat(
+                neighborsOf(member).predecessors().stream(),
+                Stream.of(member.side().shard()));
+    }
+
     /** Returns the shards of foreign clusters that take writes under the name and at the address of a side, as after the loss of its disks. */
     public List<Partner> namesakesOf(ShardId shard) {
         Family family = state.family(shard);
@@ -195,9 +210,7 @@ public record LocalLog(LineageState state, SiteView site) {
 
     /** Returns the families, of a shard and its predecessors, in which a finding has given this name to a side without a slot. */
     public List<ShardId> familiesNaming(FamilyMember member, String name) {
-        return Stream.concat(
-                        neighborsOf(member).predecessors().stream(),
-                        Stream.of(member.side().shard()))
+        return namesOf(member)
                 .filter(shard -> new Declarations(member, state.family(shard))
                                 .linkNamed(name)
                                 .isPresent()

@@ -250,7 +250,9 @@ public final class NodeOperations implements AdminHandler {
         onShard(
                 LogOps.PROMOTE,
                 (shard, request, timeout) -> StandbyOperations.promote(shard, request, timeout, node.lineage()));
-        onShard(LogOps.DEMOTE, StandbyOperations::demote);
+        onShard(
+                LogOps.DEMOTE,
+                (shard, request, timeout) -> StandbyOperations.demote(shard, request, timeout, node.lineage()));
         onShard(HandOverOps.STATE, (shard, request, timeout) -> HandOverOperations.state(shard, timeout));
         onShard(HandOverOps.DEMOTE, HandOverOperations::demote);
         onShard(HandOverOps.INHERIT, HandOverOperations::inherit);

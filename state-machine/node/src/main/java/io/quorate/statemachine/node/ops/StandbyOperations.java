@@ -109,14 +109,18 @@ final class StandbyOperations {
      * {@code {shard, successor?, forGood?}}, with the history of who took its place: it takes no more appends, or never again; what follows it
      * gets the rest. Refused if the successor's log does not go on where this one was, or striped files would be left behind.
      */
-    static Switchover demote(HostedShard shard, LogOps.Demote request, Duration timeout) {
+    static Switchover demote(
+            HostedShard shard, LogOps.Demote request, Duration timeout, Optional<LineageKeeper> lineage) {
         VersionOperations.checkLeads(shard);
         checkIsNotMetadata(shard);
         Optional<LogHistory> successor =
                 DescriptorJson.parse(() -> request.successor().map(LogHistory::decode));
         checkHasNoFiles(shard);
+        List<String> warnings = List.of();
         if (successor.isEmpty()) {
             checkHasTimelines(shard);
+            warnings = lineage.flatMap(keeper -> HostedView.ofAny(shard).map(keeper::beforeDemotion))
+                    .orElse(List.of());
         }
         boolean forGood = successor.isPresent() && request.forGood().orElse(false);
         AppendOutcome outcome = (forGood
@@ -124,7 +128,7 @@ final class StandbyOperations {
                         : shard.shipping().demote(successor, timeout))
                 .join();
         long lsn = VersionOperations.committed(outcome, "the shard became a standby");
-        return report(shard, lsn, Optional.empty(), Optional.empty(), List.of());
+        return report(shard, lsn, Optional.empty(), Optional.empty(), warnings);
     }
 
     static void checkIsNotMetadata(HostedShard shard) {
