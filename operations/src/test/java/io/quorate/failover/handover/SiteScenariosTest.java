@@ -149,7 +149,7 @@ class SiteScenariosTest {
     }
 
     @Test
-    void onlyTheFirstOfTwoWritableSidesRecordsALossWhenItIsDemoted() {
+    void eachOfTwoWritableSidesRecordsALossWhenItIsDemoted() {
         a.up = false;
         ModelReplica restored = restore(original, b);
         a.start();
@@ -158,10 +158,36 @@ class SiteScenariosTest {
         assertThat(demote(restored)).hasSize(1);
         assertThat(demote(restored)).isEmpty();
         sites.settle();
-        assertThat(demote(original)).isEmpty();
+        assertThat(demote(original)).hasSize(1);
 
         assertThat(b.losses).extracting(PossibleLoss::shard).containsExactly(SHARD);
-        assertThat(a.losses).isEmpty();
+        assertThat(a.losses).extracting(PossibleLoss::shard).containsExactly(SHARD);
+    }
+
+    @Test
+    void aDemotionRecordsALossAlthoughTheRivalIsSilent() {
+        a.up = false;
+        restore(original, b);
+        a.start();
+        sites.settle();
+        b.up = false;
+        sites.settle();
+        assertThat(codesAt(a)).isEmpty();
+
+        assertThat(demote(original)).hasSize(1);
+    }
+
+    @Test
+    void aDemotionRecordsNoLossAfterTheRivalWasRemoved() {
+        a.up = false;
+        ModelReplica restored = restore(original, b);
+        a.start();
+        sites.settle();
+        assertThat(demote(original)).hasSize(1);
+        a.remove(original);
+        sites.settle();
+
+        assertThat(demote(restored)).isEmpty();
     }
 
     @Test

@@ -206,8 +206,8 @@ public final class LineageKeeper {
     }
 
     /**
-     * Records a possible loss for each side that takes writes beside a primary which an operator is about to demote. The demotion ends the
-     * finding about the two sides, and nothing else would name the writes that stay behind. Blocking.
+     * Records a possible loss for each side that has taken writes beside a primary which an operator is about to demote. The demotion ends
+     * the finding about the two sides, and nothing else would name the writes that stay behind. Blocking.
      *
      * @return the warnings for the operator
      */

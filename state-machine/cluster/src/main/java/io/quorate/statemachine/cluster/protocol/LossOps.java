@@ -123,7 +123,7 @@ public final class LossOps {
     }
 
     /**
-     * Describes a primary that is demoted while another side takes writes too.
+     * Describes a primary that is demoted after another side has taken writes beside it.
      *
      * @param timeline the number of the primary's timelines, which tells this demotion from its others
      * @param rival names the other side
@@ -134,8 +134,9 @@ public final class LossOps {
                 shard.shard(),
                 Optional.empty(),
                 Optional.empty(),
-                "this shard was demoted while " + rival
-                        + " also took writes, so it may have writes which that side lacks; read them here before you remove the shard",
+                "this shard was demoted after " + rival
+                        + " had also taken writes, so it may have writes which that side lacks; read them here, with"
+                        + " --consistency eventual, before you remove the shard",
                 nowMillis);
     }
 

@@ -167,13 +167,24 @@ public record LocalLog(LineageState state, SiteView site) {
         return List.copyOf(rivals.values());
     }
 
-    /** Returns the sides that take writes beside a primary, or beside the shards whose place it has taken in its own cluster. */
+    /**
+     * Returns the sides that have taken writes beside a primary, or beside the shards whose place it has taken in its own cluster. A side
+     * that has stopped or is silent counts as long as it is watched.
+     */
     public List<Side> rivalsOf(FamilyMember primary) {
         return namesOf(primary)
-                .flatMap(shard -> rivalsOf(shard).stream())
+                .flatMap(shard -> Stream.concat(rivalsOf(shard).stream(), formerRivalsOf(shard)))
                 .map(Partner::side)
                 .distinct()
                 .toList();
+    }
+
+    private Stream<Partner> formerRivalsOf(ShardId shard) {
+        return state.contacts().entrySet().stream()
+                .filter(contact -> contact.getValue().wasRival())
+                .map(Map.Entry::getKey)
+                .filter(partner -> partner.key().shard().equals(shard)
+                        && state.family(shard).mustWatch(sideOf(shard), partner.side()));
     }
 
     private Stream<ShardId> namesOf(FamilyMember member) {
