@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +84,26 @@ class OwnApplicationTest {
                 .contains("\"missing\":[\"standby standby\"]");
         cluster.run("shards remove " + standby + " --yes");
         cluster.run("shards remove " + primary + " --yes");
+    }
+
+    @Test
+    void aMirrorNamesTheSynchronousStandbyThatLacksItsWrites() {
+        String mirror = "mirror source " + cluster.address(1) + " --into target --once";
+        cluster.run("shards create source --nodes n1");
+        cluster.run("shards create target --nodes n1");
+        cluster.run("standby create spare --nodes n2");
+        cluster.run("standby attach target " + cluster.address(2) + " --as spare --wait");
+        assertThat(cluster.run(mirror + " --json")).contains("\"missing\":[]");
+
+        cluster.run("slots pause target standby");
+        invalidateStandbySlot(new ShardId("target"));
+        cluster.run("kv put source key value");
+
+        assertThat(cluster.printed(ExitCode.PARTLY.status(), mirror))
+                .contains("mirror: the target's writes are committed, but not yet on [standby standby]");
+        for (String shard : List.of("spare", "target", "source")) {
+            cluster.run("shards remove " + shard + " --yes");
+        }
     }
 
     /** Writes do not wait for the standby of such a slot, so no deadline has to pass. */

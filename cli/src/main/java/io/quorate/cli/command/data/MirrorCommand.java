@@ -25,6 +25,8 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -49,7 +51,7 @@ import picocli.CommandLine.Parameters;
             "  quorate mirror orders b1:7001,b2:7001,b3:7001 --prefix eu/ --server a1:7001",
             "  quorate mirror orders 127.0.0.1:7001 --into orders-copy --once"
         })
-public final class MirrorCommand extends OnOneShard implements Runnable {
+public final class MirrorCommand extends OnOneShard implements Callable<Integer> {
     private static final Duration RETRY = Duration.ofSeconds(1);
 
     @Parameters(
@@ -101,7 +103,7 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
     }
 
     @Override
-    public void run() {
+    public Integer call() {
         ShardDescriptor from = cluster().find(output()::progress, shard());
         ShardKinds.require(from, KvApplication.NAME);
         MirrorSlot slot = cluster().admin(output()::progress, admin -> MirrorSlot.ensure(admin, shard(), name));
@@ -111,11 +113,8 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
         int moved = 0;
         while (true) {
             try {
-                follow(from, slot, target, outage, reached);
-                output().print(
-                                Map.of("shard", shard().value(), "into", target.value(), "lsn", reached[0].value()),
-                                "shard " + target + " has what shard " + shard() + " had up to entry " + reached[0]);
-                return;
+                Set<String> missing = follow(from, slot, target, outage, reached);
+                return report(target, reached[0], missing).status();
             } catch (KvMirror.MovedException e) {
                 if (++moved > 3) {
                     throw new CommandFailure(ExitCode.REFUSED, e.getMessage(), e);
@@ -136,8 +135,25 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
         }
     }
 
-    private void follow(ShardDescriptor from, MirrorSlot slot, ShardId target, Outage outage, Lsn[] reached) {
-        cluster().admin(trouble -> {}, source -> cluster()
+    private ExitCode report(ShardId target, Lsn reached, Set<String> missing) {
+        output().print(
+                        Map.of(
+                                "shard",
+                                shard().value(),
+                                "into",
+                                target.value(),
+                                "lsn",
+                                reached.value(),
+                                "missing",
+                                missing),
+                        "shard " + target + " has what shard " + shard() + " had up to entry " + reached
+                                + (missing.isEmpty() ? "" : ", committed, but not yet on " + missing));
+        return missing.isEmpty() ? ExitCode.OK : ExitCode.PARTLY;
+    }
+
+    /** Returns the target's synchronous standbys that lack the last write. */
+    private Set<String> follow(ShardDescriptor from, MirrorSlot slot, ShardId target, Outage outage, Lsn[] reached) {
+        return cluster().admin(trouble -> {}, source -> cluster()
                 .adminOf(other.addresses(), trouble -> {}, cluster().timeout(), admin -> {
                     try (QuorateClient here = cluster().client(from);
                             QuorateClient there = cluster().clientOf(other.addresses())) {
@@ -152,7 +168,7 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
                 }));
     }
 
-    private Lsn deliver(Mirror mirror, Outage outage, Lsn[] reached) {
+    private Set<String> deliver(Mirror mirror, Outage outage, Lsn[] reached) {
         boolean any;
         do {
             any = mirror.deliver();
@@ -161,7 +177,7 @@ public final class MirrorCommand extends OnOneShard implements Runnable {
                 output().note("mirror: goes on from entry " + reached[0]);
             }
         } while (any || !once);
-        return reached[0];
+        return mirror.missing();
     }
 
     private static void pause() {

@@ -4,6 +4,7 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvCommand.Write;
 import io.quorate.statemachine.kv.KvEntry;
 import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.kv.client.KvDecision;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
@@ -74,6 +75,7 @@ public final class KvMirror implements Subscriber {
     private Optional<Bytes> position;
     private Optional<MirrorPosition.Mark> mark;
     private int passed;
+    private Set<String> missing = Set.of();
 
     /**
      * @param from the shard whose keys are wanted
@@ -287,9 +289,19 @@ public final class KvMirror implements Subscriber {
                 transaction.delete(write.key());
             }
         }
-        if (!to.transact(transaction.put(positionKey, reached).build()).done()) {
+        KvDecision written = to.transact(transaction.put(positionKey, reached).build());
+        if (!written.done()) {
             throw new MovedException("another mirror of this name writes, too: end one of them");
         }
         position = Optional.of(reached);
+        if (!missing.containsAll(written.missing())) {
+            warnings.accept("the target's writes are committed, but not yet on " + written.missing());
+        }
+        missing = written.missing();
+    }
+
+    /** Returns the target's synchronous standbys that lacked this mirror's last write. */
+    Set<String> missing() {
+        return missing;
     }
 }

@@ -14,6 +14,7 @@ import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.LogLife;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -83,6 +84,11 @@ public final class Mirror {
     /** Returns the last entry that was delivered. */
     public Lsn delivered() {
         return subscription.delivered();
+    }
+
+    /** Returns the target's synchronous standbys that lacked this mirror's last write. */
+    public Set<String> missing() {
+        return mirror.missing();
     }
 
     private Bytes positionKey() {
