@@ -27,6 +27,8 @@ final class PlaceSurvey {
         ABANDONED,
         COMMITTED,
         EXPIRED,
+        /** It has lost all its objects since the listing, and counts as if the listing had not had it. */
+        GONE,
         /** It has objects, but neither a claim nor a manifest. */
         WITHOUT_MANIFEST,
         /** Nothing tells what it needs of earlier backups. */
@@ -99,16 +101,15 @@ final class PlaceSurvey {
             backup.ifPresent(read -> contents.put(number, Contents.of(read, pieces)));
             return backup.isPresent() ? State.COMMITTED : State.ABANDONED;
         } catch (UnusableManifestException e) {
-            if (e.isMissing() && isGone(place.folder(number).list(""))) {
-                return State.EXPIRED;
+            if (e.isMissing()) {
+                List<String> names = place.folder(number).list("");
+                if (names.isEmpty() || names.contains(BackupPlace.EXPIRED)) {
+                    return names.isEmpty() ? State.GONE : State.EXPIRED;
+                }
             }
             failures.put(number, e);
             return e.isMissing() ? State.WITHOUT_MANIFEST : State.UNREADABLE;
         }
-    }
-
-    private static boolean isGone(List<String> names) {
-        return names.isEmpty() || names.contains(BackupPlace.EXPIRED);
     }
 
     private boolean hasHold(int number) {

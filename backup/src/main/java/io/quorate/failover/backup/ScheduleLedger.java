@@ -72,6 +72,16 @@ public record ScheduleLedger(
             return new PlaceReport(kept, damaged, damage, lastCopies, lastCopyOf, lostCopies, check, run, undeleted);
         }
 
+        /** Adds a backup that a run has just finished, so that it is missed even if no check ever sees it. */
+        PlaceReport expecting(int number) {
+            List<Integer> all = Stream.concat(kept.stream(), Stream.of(number))
+                    .distinct()
+                    .sorted()
+                    .toList();
+            return new PlaceReport(
+                    all, damaged, damage, lastCopies, lastCopyOf, lostCopies, unusable, unwritable, undeleted);
+        }
+
         /** Returns the backups that must not vanish, however old they are. */
         Set<Integer> watched() {
             return Stream.concat(lastCopies.stream(), lostCopies.stream()).collect(Collectors.toSet());

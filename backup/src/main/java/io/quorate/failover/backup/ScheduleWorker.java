@@ -49,11 +49,8 @@ final class ScheduleWorker {
             ran = backUp(cluster, place, state, report);
         }
         try {
-            return checked(
-                    cluster,
-                    ran,
-                    upkeep.tend(cluster, place, schedule, state.ledger().place(), isDue, readBytes),
-                    schedule);
+            ScheduleLedger.PlaceReport expected = ran.apply(state).ledger().place();
+            return checked(cluster, ran, upkeep.tend(cluster, place, schedule, expected, isDue, readBytes), schedule);
         } catch (IOException | BackupException e) {
             return unusable(ran, e);
         } catch (AdminException e) {
@@ -71,7 +68,7 @@ final class ScheduleWorker {
             result.warnings().forEach(text -> log.warn("[{}] backup {}: {}", node, backup.number(), text));
             return state -> state.withSchedule(stored -> stored.succeeded(
                             backup.number(), backup.started().toEpochMilli(), backup.isComplete(), result.warnings()))
-                    .withPlace(known -> known.failing(known.unusable(), Optional.empty()));
+                    .withPlace(known -> known.expecting(backup.number()).failing(known.unusable(), Optional.empty()));
         } catch (IOException | AdminException | BackupException e) {
             return failed(cluster, e);
         }

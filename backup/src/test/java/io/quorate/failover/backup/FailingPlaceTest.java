@@ -179,6 +179,37 @@ class FailingPlaceTest extends ScheduleScenario {
     }
 
     @Test
+    void aBackupThatVanishesAtAnyCallAfterItsRunIsReported() throws IOException {
+        int finishedRuns = 0;
+        boolean wentBack = true;
+        for (int call = 0; wentBack; call++) {
+            start(5, 1);
+            Map<String, Bytes> image = Map.copyOf(memory.objects);
+            int callsAfterManifest = call;
+            memory.afterEachWrite = name -> {
+                if (name.equals("backup-2/manifest")) {
+                    memory.beforeCall(callsAfterManifest, () -> {
+                        memory.objects.clear();
+                        memory.objects.putAll(image);
+                    });
+                }
+            };
+            run(1);
+            wentBack = memory.wasInterrupted();
+            memory.afterEachWrite = name -> {};
+
+            if (wentBack && cluster.metadata.schedule().orElseThrow().history().number() == 2) {
+                finishedRuns++;
+                run(1);
+                assertThat(cluster.metadata.ledger().place().damaged())
+                        .as("if the place goes back before call %d", call)
+                        .contains(2);
+            }
+        }
+        assertThat(finishedRuns).isPositive();
+    }
+
+    @Test
     void readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy() throws IOException {
         start(3, 3);
         assertThat(listed()).allMatch(found -> found.verified().isPresent());

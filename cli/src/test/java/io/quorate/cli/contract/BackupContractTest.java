@@ -1,7 +1,9 @@
 package io.quorate.cli.contract;
 
 import io.quorate.failover.backup.BackupInfo;
+import io.quorate.failover.backup.BackupScheduleAdmin;
 import io.quorate.failover.backup.Backups;
+import io.quorate.failover.backup.ScheduleStatus;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -103,7 +105,18 @@ class BackupContractTest extends CopyContract {
 
         @Override
         public Image image() throws IOException {
-            return Image.ofDirectory(place);
+            Image image = Image.ofDirectory(place);
+            return () -> {
+                // A run that loses its place before it has ended fails and is repeated, so no backup would be missed.
+                eventually("the end of the run").until(() -> lastFinished() >= number);
+                image.putBack();
+            };
+        }
+
+        private int lastFinished() {
+            return source.ask(admin -> BackupScheduleAdmin.of(admin).status())
+                    .flatMap(ScheduleStatus::lastNumber)
+                    .orElse(0);
         }
 
         @Override

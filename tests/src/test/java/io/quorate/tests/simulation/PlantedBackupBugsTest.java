@@ -32,6 +32,8 @@ class PlantedBackupBugsTest {
             PlaceSweep # MAX_FAILURES = 3 # MAX_FAILURES = 3000 # FailingPlaceTest # withoutTheRightToDeleteARunMakesNoMoreCallsThanAnEarlierOne
             ScheduleState # seen.sequence() > ledger.commitsOf(marker.get()) # false # BackupExpiryTest # metadataThatGoesBackInTimeTakesTheLaterScheduleFromThePlace
             ShardExtent # filter(old::contradicts) # filter(any -> false) # BackupExpiryTest # theLastBackupOfWritesThatTheClusterHasLostStaysUntilItIsDeleted
+            ScheduleWorker # known.expecting(backup.number()) # known # FailingPlaceTest # aBackupThatVanishesAtAnyCallAfterItsRunIsReported
+            PlaceSurvey # ? State.GONE # ? State.EXPIRED # FailingPlaceTest # aBackupThatVanishesAtAnyCallAfterItsRunIsReported
             ReadBack # intact = false; # intact = true; # FailingPlaceTest # readingBackFindsAFlippedBitInSmallStepsAndTheNextBackupIsAFullCopy
             """)
     void theBugIsCaught(String type, String before, String after, String test, String method, @TempDir Path directory)
