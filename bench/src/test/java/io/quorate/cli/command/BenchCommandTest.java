@@ -31,6 +31,7 @@ class BenchCommandTest {
         "--workload ledger --baseline, --baseline cannot be combined with --workload",
         "--workload ledger --consensus gossip, need --consensus raft or paxos",
         "--workload ledger --param rows=5, the ledger has no parameter 'rows'",
+        "--workload ledger --param distribution=normal, must be uniform or zipfian",
         "--workload ledger --param size=1B, 1B is not within",
         "--param size=1MiB, --param needs --workload",
         "--preset wan, there is no preset 'wan'",

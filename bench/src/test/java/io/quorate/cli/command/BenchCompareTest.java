@@ -43,6 +43,9 @@ class BenchCompareTest {
                 "compare --ledger 1MiB --systems etcd | only on raft, paxos and sofajraft",
                 "compare --ledger 1MiB --peer-build . | mvn -Ppeers",
                 "compare --lead-in 1s | --lead-in needs --ledger",
+                "compare --node-setting memory=1GiB | --node-setting needs --ledger",
+                "compare --ledger 1MiB --systems raft --node-setting memroy=1GiB | memroy",
+                "compare --ledger 1MiB --distributions , | --distributions",
                 "ycsb --systems raft-grpc | raft, paxos or etcd",
                 "ycsb --systems sofajraft | raft, paxos or etcd",
                 "ycsb --workloads , | --workloads",
@@ -82,15 +85,21 @@ class BenchCompareTest {
         // With so few accounts, the transfers of one batch often share one.
         JsonNode result = bench(
                 "compare --ledger 1MiB --systems paxos,sofajraft --rounds 2 --warmup 1s --lead-in 100ms --duration 1s"
+                        + " --distributions uniform,zipfian --until-compacted 2s --node-setting memory=48MiB"
                         + " --peer-build peers/target --html " + page,
                 ExitCode.OK);
 
-        assertThat(result.path("trials")).hasSize(2).allSatisfy(trial -> {
+        assertThat(result.path("trials")).hasSize(4).allSatisfy(trial -> {
+            assertThat(trial.at("/total/serverCpuMicros").asDouble()).isPositive();
             assertThat(trial.path("rounds")).hasSize(2);
             assertThat(trial.path("p99Millis").asDouble()).isPositive();
             assertThat(trial.path("checked").asText()).isEqualTo("4,096 accounts with a sum of 4,096,000");
         });
-        assertThat(page).content().contains("transfers/s", "Bloom filters", "suspended");
+        assertThat(result.path("totalRatiosToSofajraft").findValuesAsText("distribution"))
+                .containsExactly("uniform", "zipfian");
+        assertThat(page)
+                .content()
+                .contains("transfers/s", "the same 48 MiB", "suspended", "paxos/uniform: --until-compacted ran out");
     }
 
     @Test

@@ -143,6 +143,8 @@ class OptionValuesTest {
             Map.entry("--phases", List.of("other", "")),
             Map.entry("--ledger", List.of("0B", "2048GiB", "much", "")),
             Map.entry("--lead-in", TIMES_ABOVE_ZERO),
+            Map.entry("--distributions", List.of("other", "")),
+            Map.entry("--until-compacted", TIMES),
             Map.entry("--cold", TIMES_ABOVE_ZERO),
             Map.entry("--kill-interval", TIMES_ABOVE_ZERO),
             Map.entry("--peer-election-timeout", TIMES_ABOVE_ZERO),

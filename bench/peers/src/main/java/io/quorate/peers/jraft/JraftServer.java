@@ -30,7 +30,10 @@ public final class JraftServer {
 
     private JraftServer() {}
 
-    /** Takes the directory, the node's index, all Raft ports, the client port, the state machine and the election timeout in ms. */
+    /**
+     * Takes the directory, the node's index, all Raft ports, the client port, the state machine and the election timeout in ms. The ledger
+     * also takes the bytes of a memtable and of the block cache.
+     */
     public static void main(String[] args) throws IOException, RocksDBException {
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> halt(failure));
         new Thread(JraftServer::haltWithParent, "parent-watch").start();
@@ -38,7 +41,7 @@ public final class JraftServer {
         List<PeerId> peers = Arrays.stream(args[2].split(","))
                 .map(port -> new PeerId("127.0.0.1", Integer.parseInt(port)))
                 .toList();
-        BatchMachine machine = new BatchMachine(store(args[4], directory.resolve("state")));
+        BatchMachine machine = new BatchMachine(store(args, directory.resolve("state")));
         NodeOptions options = options(directory);
         options.setFsm(machine);
         options.setInitialConf(new Configuration(peers));
@@ -51,13 +54,13 @@ public final class JraftServer {
         }
     }
 
-    private static Optional<RocksStore> store(String stateMachine, Path directory)
+    private static Optional<RocksStore> store(String[] args, Path directory)
             throws IOException, RocksDBException {
-        return switch (stateMachine) {
+        return switch (args[4]) {
             case "rocksdb" -> Optional.of(new PutStore(directory));
-            case "ledger" -> Optional.of(new LedgerStore(directory));
+            case "ledger" -> Optional.of(new LedgerStore(directory, new LedgerOptions(Long.parseLong(args[6]), Long.parseLong(args[7]))));
             case "none" -> Optional.empty();
-            default -> throw new IllegalArgumentException("unknown state machine " + stateMachine);
+            default -> throw new IllegalArgumentException("unknown state machine " + args[4]);
         };
     }
 

@@ -11,12 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.rocksdb.BlockBasedTableConfig;
-import org.rocksdb.BloomFilter;
-import org.rocksdb.CompressionType;
-import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
-import org.rocksdb.Options;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
@@ -31,31 +25,8 @@ final class LedgerStore extends RocksStore {
     private final List<byte[]> commands = new ArrayList<>();
     private long lastIndex;
 
-    LedgerStore(Path directory) throws IOException, RocksDBException {
-        super(directory, options());
-    }
-
-    /** The report states these; see LedgerConditions in the module bench. */
-    private static Options options() {
-        return new Options()
-                .setCreateIfMissing(true)
-                .setAvoidFlushDuringShutdown(true)
-                .setWriteBufferSize(64 << 20)
-                .setMaxWriteBufferNumber(3)
-                .setMemtablePrefixBloomSizeRatio(0.02)
-                .setMemtableWholeKeyFiltering(true)
-                .setLevelZeroFileNumCompactionTrigger(8)
-                .setLevelZeroSlowdownWritesTrigger(48)
-                .setLevelZeroStopWritesTrigger(64)
-                .setCompressionType(CompressionType.NO_COMPRESSION)
-                .setMaxBytesForLevelBase(1 << 30)
-                .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors()))
-                .setBytesPerSync(1 << 20)
-                .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
-                .setTableFormatConfig(new BlockBasedTableConfig()
-                        .setBlockCache(new LRUCache(96 << 20))
-                        .setBlockSize(4 << 10)
-                        .setFilterPolicy(new BloomFilter(10)));
+    LedgerStore(Path directory, LedgerOptions options) throws IOException, RocksDBException {
+        super(directory, options.create());
     }
 
     @Override

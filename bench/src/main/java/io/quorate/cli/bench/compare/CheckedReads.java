@@ -1,7 +1,7 @@
 package io.quorate.cli.bench.compare;
 
 import io.quorate.cli.bench.load.LoadOperation;
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.load.RepeatableRequests;
 import io.quorate.cli.bench.system.KeyValueTarget;
 import java.util.Arrays;
 import java.util.SplittableRandom;
@@ -36,7 +36,7 @@ final class CheckedReads implements LoadOperation {
     static CheckedReads write(KeyValueTarget target, int keys, LongFunction<byte[]> values)
             throws InterruptedException {
         int count = Math.min(keys, MAX_KEYS);
-        RequestWindow.run(count, FILL_OUTSTANDING, number -> target.put(FIRST_KEY + number, values.apply(number)));
+        RepeatableRequests.DEFAULT.sendAll(count, FILL_OUTSTANDING, number -> target.put(FIRST_KEY + number, values.apply(number)));
         return new CheckedReads(target, count, values);
     }
 

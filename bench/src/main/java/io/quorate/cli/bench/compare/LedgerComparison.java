@@ -1,10 +1,12 @@
 package io.quorate.cli.bench.compare;
 
+import io.quorate.cli.bench.workload.KeyDistribution;
 import io.quorate.cli.process.ProcessCluster;
 import java.io.IOException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,10 +49,13 @@ public final class LedgerComparison {
                                 system, plan, processes.apply(system), line -> progress.accept(system + ": " + line)));
                 running.get(system).fillAndWarmUp();
             });
-            for (int round = 0; round < plan.rounds(); round++) {
-                inTurn(remaining(), system -> running.get(system).measureRound());
+            for (KeyDistribution distribution : plan.distributions()) {
+                for (int round = 0; round < plan.rounds(); round++) {
+                    inTurn(remaining(), system -> running.get(system).measureRound(distribution));
+                }
             }
-            inTurn(remaining(), system -> trials.add(running.get(system).check()));
+            inTurn(remaining(), system -> trials.addAll(running.get(system).check()));
+            trials.sort(Comparator.comparingInt(trial -> plan.distributions().indexOf(trial.distribution())));
         } finally {
             remaining().forEach(this::stop);
         }

@@ -1,6 +1,9 @@
 package io.quorate.cli.bench.compare;
 
+import io.quorate.cli.bench.peer.JraftMemory;
+import io.quorate.cli.bench.workload.KeyDistribution;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /**
@@ -12,6 +15,11 @@ import java.util.stream.Stream;
  * @param jvmArgs options of every server
  * @param quorateJvmArgs further options of Quorate's nodes
  * @param peers the build directory of the module bench/peers
+ * @param distributions how accounts are chosen; each has its own rounds, and the first also serves the warm-up
+ * @param untilCompactedMillis how long the warm-up and a last window may last while they wait for the end of a compaction cycle; with 0, they
+ *     do not wait
+ * @param nodeSettings keys of the configuration of Quorate's nodes
+ * @param memoryBytes the native memory of each server's store, in every system
  */
 public record LedgerPlan(
         long stateBytes,
@@ -22,12 +30,19 @@ public record LedgerPlan(
         long peerElectionMillis,
         List<String> jvmArgs,
         List<String> quorateJvmArgs,
-        String peers) {
+        String peers,
+ List<KeyDistribution> distributions, long untilCompactedMillis, Map<String, String> nodeSettings, long memoryBytes) {
     static final int OUTSTANDING = 256;
 
     public LedgerPlan {
         jvmArgs = List.copyOf(jvmArgs);
         quorateJvmArgs = List.copyOf(quorateJvmArgs);
+        distributions = List.copyOf(distributions);
+        nodeSettings = Map.copyOf(nodeSettings);
+    }
+
+    JraftMemory jraftMemory() {
+        return JraftMemory.of(memoryBytes, stateBytes);
     }
 
     List<String> nodeJvmArgs() {

@@ -1,16 +1,18 @@
 package io.quorate.cli.bench.compare;
 
 import io.quorate.cli.bench.load.ErrorCount;
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.load.RepeatableRequests;
 import io.quorate.cli.bench.load.SystemLoadClock;
-import io.quorate.cli.bench.measure.ProcessCpu;
+import io.quorate.cli.bench.measure.CpuMeter;
 import io.quorate.cli.bench.measure.PutLoad;
 import io.quorate.cli.bench.peer.PeerServers;
 import io.quorate.cli.bench.quorate.CommandShard;
+import io.quorate.cli.bench.quorate.NodeSettings;
 import io.quorate.cli.bench.quorate.OneShardCluster;
 import io.quorate.cli.bench.system.CommandCluster;
 import io.quorate.cli.bench.system.KeyValueCluster;
 import io.quorate.cli.bench.system.ServerNetwork;
+import io.quorate.cli.bench.workload.KeyDistribution;
 import io.quorate.cli.bench.workload.LedgerGenerator;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
@@ -20,11 +22,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Iterator;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -32,7 +33,6 @@ import java.util.stream.IntStream;
 final class LedgerServers implements AutoCloseable {
     private static final int FILL_OUTSTANDING = 4;
     private static final int LEADER_ATTEMPTS = 5;
-    private static final long QUERY_TIMEOUT_SECONDS = 180;
     private static final Duration SETTLED_AFTER = Duration.ofSeconds(2);
 
     private final ComparedSystem system;
@@ -41,8 +41,10 @@ final class LedgerServers implements AutoCloseable {
     private final CommandCluster cluster;
     private final Consumer<String> progress;
     private final LedgerGenerator ledger = new LedgerGenerator();
-    private final List<LedgerResult.Round> rounds = new ArrayList<>();
+    private final Map<KeyDistribution, LedgerRounds> rounds = new EnumMap<>(KeyDistribution.class);
+    private final Map<KeyDistribution, LedgerResult.Total> totals = new EnumMap<>(KeyDistribution.class);
     private final List<ErrorCount> errors = new ArrayList<>();
+    private CompactionCycles compactions;
     private int warmLeader;
     private long filledBytes;
 
@@ -55,6 +57,7 @@ final class LedgerServers implements AutoCloseable {
         this.progress = progress;
         try {
             ledger.configure(Map.of("size", plan.stateBytes() + "B"));
+            choose(plan.distributions().get(0));
             progress.accept("starting three servers");
             this.cluster = start();
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -66,22 +69,28 @@ final class LedgerServers implements AutoCloseable {
     private CommandCluster start() throws IOException, InterruptedException {
         if (system == ComparedSystem.SOFAJRAFT) {
             return new PeerServers(processes, ServerNetwork.LOOPBACK, plan.peerElectionMillis())
-                    .jraftLedger(Path.of(plan.peers()), plan.jvmArgs());
+                    .jraftLedger(Path.of(plan.peers()), plan.jvmArgs(), plan.jraftMemory());
         }
         return new CommandShard(OneShardCluster.start(
-                processes, plan.nodeJvmArgs(), "", new Consensus(system.toString(), Map.of()), ledger.application()));
+                processes, plan.nodeJvmArgs(), NodeSettings.lines(plan.nodeSettings()), new Consensus(system.toString(), Map.of()), ledger.application()));
+    }
+
+    private void choose(KeyDistribution distribution) {
+        ledger.configure(Map.of("distribution", distribution.toString()));
     }
 
     void fillAndWarmUp() throws InterruptedException {
         progress.accept("filling the ledger");
-        Iterator<Bytes> fill = ledger.fill().iterator();
-        RequestWindow.run(number -> fill.hasNext(), FILL_OUTSTANDING, number -> cluster.submit(fill.next()));
+        // No transfer has run yet, so opening accounts twice changes nothing.
+        RepeatableRequests.DEFAULT.sendAll(ledger.fill().iterator(), FILL_OUTSTANDING, cluster::submit);
         progress.accept("waiting for the compactions of the fill");
         awaitSettledTables();
         filledBytes = new StoreTables(cluster.store(cluster.control().leader())).bytes();
+        compactions = new CompactionCycles(
+                IntStream.range(0, KeyValueCluster.SERVERS).mapToObj(cluster::store).toList(), plan.stateBytes());
         progress.accept("warming up");
         progress.accept("transfers in each second of the warm-up: "
-                + load(plan.warmupMillis()).figures().series());
+                + load(plan.warmupMillis(), plan.untilCompactedMillis()).figures().series());
         warmLeader = cluster.control().leader();
         suspend();
     }
@@ -103,7 +112,12 @@ final class LedgerServers implements AutoCloseable {
                 .toList();
     }
 
-    void measureRound() throws IOException, InterruptedException {
+    void measureRound(KeyDistribution distribution) throws IOException, InterruptedException {
+        choose(distribution);
+        LedgerRounds measured =
+                rounds.computeIfAbsent(distribution, first -> new LedgerRounds(CpuMeter.of(processes), compactions));
+        int round = measured.rounds().size() + 1;
+        boolean last = round == plan.rounds();
         // The other systems may have displaced these tables, which would not happen to a system that runs alone.
         for (int server = 0; server < KeyValueCluster.SERVERS; server++) {
             new StoreTables(cluster.store(server)).cache();
@@ -111,34 +125,39 @@ final class LedgerServers implements AutoCloseable {
         long start = System.nanoTime();
         resume();
         double resumeSeconds = (System.nanoTime() - start) / 1e9;
-        load(plan.leadInMillis());
-        PutLoad.Measured window = load(plan.windowMillis());
+        PutLoad.Measured leadIn = load(plan.leadInMillis(), 0);
+        PutLoad.Measured window = load(plan.windowMillis(), last ? plan.untilCompactedMillis() : 0);
         boolean sameLeader = cluster.control().leader() == warmLeader;
         suspend();
-        rounds.add(new LedgerResult.Round(
-                window.figures(),
-                window.servers().stream().map(ProcessCpu::cores).toList(),
-                resumeSeconds,
-                sameLeader));
+        measured.add(leadIn, window, resumeSeconds, sameLeader);
+        if (last) {
+            totals.put(distribution, measured.total());
+        }
         progress.accept(CompareConditions.text(
-                "round %d of %d: %,.0f transfers/s, p99 %.1f ms",
-                rounds.size(),
+                "%s, round %d of %d: %,.0f transfers/s for %.0f s, p99 %.1f ms",
+                distribution,
+                round,
                 plan.rounds(),
                 window.figures().perSecond(),
+                window.seconds(),
                 window.figures().p99Millis()));
     }
 
-    /** Returns the result, or throws if the ledger has lost an account or its sum has changed. */
-    LedgerResult.Trial check() throws InterruptedException {
+    /** Returns the result of each distribution, or throws if the ledger has lost an account or its sum has changed. */
+    List<LedgerResult.Trial> check() {
         progress.accept("checking the sum");
         long finalBytes = new StoreTables(cluster.store(warmLeader)).bytes();
         resume();
-        String checked = ledger.check(query -> cluster.query(query)
-                        .orTimeout(QUERY_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                        .join())
-                .orElseThrow();
+        String checked = ledger.check(this::query).orElseThrow();
         suspend();
-        return new LedgerResult.Trial(system, filledBytes, finalBytes, checked, List.copyOf(rounds));
+        return plan.distributions().stream()
+                .map(keys -> new LedgerResult.Trial(
+                        system, filledBytes, finalBytes, checked, rounds.get(keys).rounds(), keys, totals.get(keys)))
+                .toList();
+    }
+
+    private Bytes query(Bytes query) {
+        return RepeatableRequests.DEFAULT.send(() -> cluster.query(query));
     }
 
     /** Fails if a server has ended. */
@@ -147,10 +166,10 @@ final class LedgerServers implements AutoCloseable {
     }
 
     /** A suspension may cause an election. Leadership returns to the server whose JVM has compiled a leader's code. */
-    private void resume() throws InterruptedException {
+    private void resume() {
         processes.processes().forEach(ChildProcess::resume);
         for (int attempt = 0; attempt < LEADER_ATTEMPTS; attempt++) {
-            RequestWindow.run(1, 1, number -> cluster.query(ledger.query(ThreadLocalRandom.current())));
+            query(ledger.query(ThreadLocalRandom.current()));
             if (cluster.control().leader() == warmLeader) {
                 return;
             }
@@ -158,14 +177,16 @@ final class LedgerServers implements AutoCloseable {
         }
     }
 
-    private PutLoad.Measured load(long millis) throws InterruptedException {
+    /** Runs transfers for {@code millis}. If the limit is later, they go on until a compaction cycle ends. */
+    private PutLoad.Measured load(long millis, long limitMillis) throws InterruptedException {
         try (SystemLoadClock clock = new SystemLoadClock()) {
             PutLoad.Measured measured = new PutLoad(processes, clock)
                     .measure(
                             (client, sequence) -> cluster.submit(ledger.command(ThreadLocalRandom.current())),
                             LedgerPlan.OUTSTANDING,
-                            Duration.ofMillis(millis),
-                            false);
+                            Duration.ofMillis(Math.max(millis, limitMillis)),
+                            false,
+                            elapsed -> compactions.poll() && elapsed.toMillis() >= millis);
             errors.addAll(measured.figures().errors());
             return measured;
         }

@@ -3,7 +3,7 @@ package io.quorate.cli.bench.compare;
 import io.quorate.cli.bench.failover.LeaderChanges;
 import io.quorate.cli.bench.load.LoadClock;
 import io.quorate.cli.bench.load.LoadOperation;
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.load.RepeatableRequests;
 import io.quorate.cli.bench.load.SystemLoadClock;
 import io.quorate.cli.bench.measure.CpuMeter;
 import io.quorate.cli.bench.measure.ProcessCpu;
@@ -122,7 +122,7 @@ final class TrialRunner {
     }
 
     private static void writeOnce(KeyValueCluster cluster) throws InterruptedException {
-        RequestWindow.run(1, 1, key -> cluster.put(key, new byte[PutLoad.VALUE_BYTES]));
+        RepeatableRequests.DEFAULT.sendAll(1, 1, key -> cluster.put(key, new byte[PutLoad.VALUE_BYTES]));
     }
 
     private void load(Servers servers) throws InterruptedException {

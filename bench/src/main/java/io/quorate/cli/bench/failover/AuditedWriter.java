@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.failover;
 
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.load.RepeatableRequests;
 import io.quorate.cli.bench.measure.PutLoad;
 import io.quorate.cli.bench.system.KeyValueTarget;
 import java.util.Arrays;
@@ -73,7 +73,7 @@ final class AuditedWriter {
     LeaderChanges.ReadBack readBack() throws InterruptedException {
         int[] numbers = acknowledged();
         AtomicLong lost = new AtomicLong();
-        RequestWindow.run(numbers.length, MAX_OUTSTANDING, index -> {
+        RepeatableRequests.DEFAULT.sendAll(numbers.length, MAX_OUTSTANDING, index -> {
             int number = numbers[(int) index] % keys;
             return target.get(FIRST_KEY + number)
                     .thenAccept(found -> lost.addAndGet(Arrays.equals(found, value(number)) ? 0 : 1));

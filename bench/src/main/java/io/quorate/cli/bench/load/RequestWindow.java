@@ -3,6 +3,7 @@ package io.quorate.cli.bench.load;
 import io.quorate.cli.process.ProcessFailedException;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.wal.log.AppendOutcome;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -12,7 +13,7 @@ import java.util.function.LongPredicate;
 
 /** Sends requests, with a bound on how many are outstanding. */
 public final class RequestWindow {
-    private static final long TIMEOUT_SECONDS = 180;
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
 
     private RequestWindow() {}
 
@@ -29,17 +30,22 @@ public final class RequestWindow {
     /** The same for as long as the next number is wanted. Returns how many were sent. */
     public static long run(LongPredicate wanted, int outstanding, LongFunction<CompletableFuture<?>> request)
             throws InterruptedException {
+        return run(wanted, outstanding, TIMEOUT, request);
+    }
+
+    static long run(LongPredicate wanted, int outstanding, Duration timeout, LongFunction<CompletableFuture<?>> request)
+            throws InterruptedException {
         Semaphore permits = new Semaphore(outstanding);
         AtomicReference<Throwable> firstFailure = new AtomicReference<>();
         long number = 0;
         for (; wanted.test(number) && firstFailure.get() == null; number++) {
-            acquire(permits, 1);
+            acquire(permits, 1, timeout);
             request.apply(number).whenComplete((answer, failure) -> {
                 firstFailure.compareAndSet(null, failure);
                 permits.release();
             });
         }
-        acquire(permits, outstanding);
+        acquire(permits, outstanding, timeout);
         if (firstFailure.get() != null) {
             throw new ProcessFailedException("a request failed: " + Completions.cause(firstFailure.get()));
         }
@@ -53,9 +59,9 @@ public final class RequestWindow {
         }
     }
 
-    private static void acquire(Semaphore permits, int count) throws InterruptedException {
-        if (!permits.tryAcquire(count, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-            throw new ProcessFailedException("a request had no answer within " + TIMEOUT_SECONDS + " s");
+    private static void acquire(Semaphore permits, int count, Duration timeout) throws InterruptedException {
+        if (!permits.tryAcquire(count, timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new ProcessFailedException("a request had no answer within " + timeout.toSeconds() + " s");
         }
     }
 }

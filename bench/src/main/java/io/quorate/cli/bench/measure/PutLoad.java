@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 import org.HdrHistogram.Histogram;
 
 /** Puts incompressible values under uniformly random keys for a fixed time. Every instance makes the same choices. */
@@ -45,8 +46,12 @@ public final class PutLoad {
         return values[(int) (number % values.length)];
     }
 
-    /** The figures of a load, and what each server used meanwhile. */
-    public record Measured(PutFigures figures, List<ProcessCpu> servers) {}
+    /**
+     * The figures of a load, and what each server used meanwhile.
+     *
+     * @param latencies of all operations that succeeded, including those that were answered after the load's {@code seconds}
+     */
+    public record Measured(PutFigures figures, List<ProcessCpu> servers, Histogram latencies, double seconds) {}
 
     public LoadOperation puts(KeyValueTarget target, long keys) {
         return (client, sequence) -> put(target, keys);
@@ -72,6 +77,17 @@ public final class PutLoad {
      */
     public Measured measure(LoadOperation operation, int outstanding, Duration duration, boolean pollCompilers)
             throws InterruptedException {
+        return measure(operation, outstanding, duration, pollCompilers, elapsed -> false);
+    }
+
+    /** The same, but it ends before the limit if {@code finished} says so. That is asked after every second, with the time so far. */
+    public Measured measure(
+            LoadOperation operation,
+            int outstanding,
+            Duration limit,
+            boolean pollCompilers,
+            Predicate<Duration> finished)
+            throws InterruptedException {
         CpuMeter meter = CpuMeter.of(processes);
         CpuMeter.Sample before = meter.sample();
         long start = clock.nanoTime();
@@ -82,8 +98,8 @@ public final class PutLoad {
         List<ErrorCount> errors = new ArrayList<>();
         long end = start;
         generator.start();
-        for (long elapsed = 0; elapsed < duration.toNanos(); elapsed += SECOND_NANOS) {
-            clock.sleepUntil(start + Math.min(elapsed + SECOND_NANOS, duration.toNanos()));
+        for (long elapsed = 0; elapsed < limit.toNanos(); elapsed += SECOND_NANOS) {
+            clock.sleepUntil(start + Math.min(elapsed + SECOND_NANOS, limit.toNanos()));
             end = clock.nanoTime();
             Interval second = recorder.take(end);
             latencies.add(second.latencies());
@@ -91,6 +107,9 @@ public final class PutLoad {
             errors.addAll(second.errors());
             if (pollCompilers) {
                 meter.compilerSeconds();
+            }
+            if (finished.test(Duration.ofNanos(end - start))) {
+                break;
             }
         }
         CpuSplit cpu = meter.between(before, meter.sample());
@@ -102,7 +121,8 @@ public final class PutLoad {
         errors.addAll(late.errors());
         return new Measured(
                 figures(perSecond, LatencySummary.of(latencies), cpu, errors, series),
-                cpu.processes().subList(0, cpu.processes().size() - 1));
+                cpu.processes().subList(0, cpu.processes().size() - 1),
+ latencies, (end - start) / 1e9);
     }
 
     private CompletableFuture<Void> put(KeyValueTarget target, long keys) {

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
@@ -51,7 +52,12 @@ final class LeaderFollowingClient<E extends PeerEndpoint> implements KeyValueClu
 
     private <T> void attempt(Function<E, CompletableFuture<T>> request, CompletableFuture<T> result, long deadline) {
         CompletableFuture<Integer> tried = leader;
-        tried.thenCompose(server -> request.apply(servers.get(server))).whenComplete((value, failure) -> {
+        // A search can outlast the deadline. By then the caller may have repeated the request, and gone on to later ones.
+        CompletableFuture<T> answer = tried.thenCompose(server -> System.nanoTime() - deadline > 0
+                ? CompletableFuture.failedFuture(
+                        new TimeoutException("no leader took the request within " + TIMEOUT.toSeconds() + " s"))
+                : request.apply(servers.get(server)));
+        answer.whenComplete((value, failure) -> {
             if (failure == null) {
                 result.complete(value);
             } else if (timer.isShutdown() || System.nanoTime() - deadline > 0) {

@@ -49,7 +49,7 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
     /** Whether a build of the module bench/peers is recent enough to run the ledger. */
     public static boolean jraftHasLedger(Path build) throws IOException {
         return jraftVersion(build).isPresent()
-                && Files.exists(build.resolve("classes/io/quorate/peers/jraft/LedgerStore.class"));
+                && Files.exists(build.resolve("classes/io/quorate/peers/jraft/LedgerOptions.class"));
     }
 
     /** The version of the etcd on the PATH, or empty if there is none. */
@@ -66,14 +66,15 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
 
     public KeyValueCluster jraft(Path build, List<String> jvmArgs, String stateMachine)
             throws IOException, InterruptedException {
-        return startJraft(build, jvmArgs, stateMachine);
+        return startJraft(build, jvmArgs, stateMachine, List.of());
     }
 
-    public CommandCluster jraftLedger(Path build, List<String> jvmArgs) throws IOException, InterruptedException {
-        return new JraftCommands(startJraft(build, jvmArgs, "ledger"), this);
+    public CommandCluster jraftLedger(Path build, List<String> jvmArgs, JraftMemory memory) throws IOException, InterruptedException {
+        List<String> sizes = List.of(String.valueOf(memory.memtableBytes()), String.valueOf(memory.blockCacheBytes()));
+        return new JraftCommands(startJraft(build, jvmArgs, "ledger", sizes), this);
     }
 
-    private LeaderFollowingClient<JraftEndpoint> startJraft(Path build, List<String> jvmArgs, String stateMachine)
+    private LeaderFollowingClient<JraftEndpoint> startJraft(Path build, List<String> jvmArgs, String stateMachine, List<String> storeArgs)
             throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.pick(2 * SERVERS);
         String raftPorts = ports.stream().skip(SERVERS).map(String::valueOf).collect(Collectors.joining(","));
@@ -87,6 +88,7 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
             command.addAll(List.of("-cp", build.resolve("classes") + File.pathSeparator + build.resolve("lib/*")));
             command.addAll(List.of(JRAFT_MAIN, data(server), String.valueOf(server), raftPorts));
             command.addAll(List.of(ports.get(server).toString(), stateMachine, String.valueOf(electionMillis)));
+            command.addAll(storeArgs);
             start(server, command);
             endpoints.add(new JraftEndpoint(ports.get(server)));
         }

@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.quorate;
 
-import io.quorate.cli.bench.load.RequestWindow;
+import io.quorate.cli.bench.load.RepeatableRequests;
 import io.quorate.cli.bench.load.SystemLoadClock;
 import io.quorate.cli.bench.measure.PutFigures;
 import io.quorate.cli.bench.measure.PutLoad;
@@ -113,7 +113,7 @@ public record GrowthBenchmark(
                     .map(client::shard)
                     .toList());
             progress.accept("writing " + (size.keys() - filled) + " keys");
-            RequestWindow.run(
+            RepeatableRequests.DEFAULT.sendAll(
                     size.keys() - filled, FILL_OUTSTANDING, number -> target.put(filled + number, load.value(number)));
             progress.accept(
                     "overwriting random keys for " + warmup.plus(duration).toSeconds() + " s");

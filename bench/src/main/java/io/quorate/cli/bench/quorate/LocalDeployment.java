@@ -3,7 +3,6 @@ package io.quorate.cli.bench.quorate;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.quorate.cli.bench.system.LaunchSettings;
 import io.quorate.cli.local.NodeProcesses;
-import io.quorate.cli.node.ConfigFile;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
@@ -91,14 +90,12 @@ public record LocalDeployment(int replicas, Map<String, String> nodeSettings, Op
 
     /** Returns the lines that all nodes share. The user's settings are checked here, so that a mistake starts no process. */
     private String configuration(QuorateSetup setup) {
-        StringBuilder lines = new StringBuilder();
-        new TreeMap<>(nodeSettings).forEach((key, value) -> lines.append(key + ": " + value + "\n"));
+        StringBuilder lines = new StringBuilder(NodeSettings.lines(nodeSettings));
         lines.append("preset: " + setup.preset() + "\n");
         applicationJar.ifPresent(jar -> lines.append(
                 "applications: [" + TextNode.valueOf(jar.toAbsolutePath().toString()) + "]\n"));
         if (!nodeSettings.isEmpty()) {
-            ConfigFile.parse(
-                    Path.of("--node-setting"), lines + "node: n1\nlisten: 127.0.0.1:7001\ndataDirectory: n1-data\n");
+            NodeSettings.check(lines.toString());
         }
         return lines.toString();
     }

@@ -8,12 +8,13 @@ import io.quorate.wal.log.Bytes;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ToLongFunction;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Transfers between uniformly chosen accounts. Its parameters are {@code size}, of all rows together, and {@code hints}. */
+/** Transfers between accounts. Its parameters are {@code size}, of all rows together, {@code distribution} and {@code hints}. */
 public final class LedgerGenerator implements WorkloadGenerator {
     private static final long DEFAULT_BYTES = 64L << 20;
     private static final long MIN_BYTES = 2L * LedgerRules.ROW_BYTES;
@@ -22,6 +23,8 @@ public final class LedgerGenerator implements WorkloadGenerator {
 
     private long accounts = DEFAULT_BYTES / LedgerRules.ROW_BYTES;
     private boolean hints = true;
+    private KeyDistribution distribution = KeyDistribution.UNIFORM;
+    private ToLongFunction<RandomGenerator> keys = distribution.over(accounts);
 
     @Override
     public String application() {
@@ -33,12 +36,22 @@ public final class LedgerGenerator implements WorkloadGenerator {
         parameters.forEach((key, value) -> {
             switch (key) {
                 case "size" -> accounts = SizeText.within(MIN_BYTES, MAX_BYTES).apply(value) / LedgerRules.ROW_BYTES;
+                case "distribution" -> distribution = parseDistribution(value);
                 case "hints" -> hints = parseHints(value);
                 default ->
                     throw new IllegalArgumentException(
-                            "the ledger has no parameter '" + key + "', only size and hints");
+                            "the ledger has no parameter '" + key + "', only size, distribution and hints");
             }
         });
+        keys = distribution.over(accounts);
+    }
+
+    private static KeyDistribution parseDistribution(String value) {
+        return Stream.of(KeyDistribution.values())
+                .filter(known -> known.name().equalsIgnoreCase(value))
+                .findFirst()
+                .orElseThrow(() ->
+                        new IllegalArgumentException("distribution must be uniform or zipfian, not '" + value + "'"));
     }
 
     private static boolean parseHints(String value) {
@@ -56,14 +69,17 @@ public final class LedgerGenerator implements WorkloadGenerator {
 
     @Override
     public Bytes command(RandomGenerator random) {
-        long from = random.nextLong(accounts);
-        long to = (from + random.nextLong(1, accounts)) % accounts;
+        long from = keys.applyAsLong(random);
+        long to = keys.applyAsLong(random);
+        while (to == from) {
+            to = keys.applyAsLong(random);
+        }
         return Bytes.wrap(LedgerRules.transfer(from, to, 1 + random.nextInt(MAX_AMOUNT), hints));
     }
 
     @Override
     public Bytes query(RandomGenerator random) {
-        return Bytes.wrap(LedgerRules.read(random.nextLong(accounts)));
+        return Bytes.wrap(LedgerRules.read(keys.applyAsLong(random)));
     }
 
     @Override

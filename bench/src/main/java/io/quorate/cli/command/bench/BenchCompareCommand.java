@@ -13,10 +13,12 @@ import io.quorate.cli.bench.compare.LedgerPlan;
 import io.quorate.cli.bench.compare.LedgerResult;
 import io.quorate.cli.bench.compare.TrialResult;
 import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.cli.bench.quorate.NodeSettings;
 import io.quorate.cli.bench.report.ColdStartPlot;
 import io.quorate.cli.bench.report.ComparePage;
 import io.quorate.cli.bench.report.CompareTables;
 import io.quorate.cli.bench.report.LedgerReport;
+import io.quorate.cli.bench.workload.KeyDistribution;
 import io.quorate.cli.command.support.Converters;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
@@ -57,7 +59,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "  quorate bench compare --json compare.json --html compare.html",
-            "  quorate bench compare --ledger 2GiB --rounds 3",
+            "  quorate bench compare --ledger 2GiB --rounds 3 --distributions uniform,zipfian --until-compacted 5m",
             "  quorate bench compare --state-machines rocksdb --phases cold --cold 180s --svg cold.svg",
             "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one",
             "  quorate bench compare --state-machines rocksdb --phases cold,warm,256,one,reads,idle --rounds 3"
@@ -68,7 +70,7 @@ final class BenchCompareCommand implements Callable<Integer> {
     private static final List<ComparedSystem> DEFAULT_SYSTEMS =
             List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT, ComparedSystem.ETCD);
 
-    private static final List<String> LEDGER_OPTIONS = List.of("--warmup", "--lead-in");
+    private static final List<String> LEDGER_OPTIONS = List.of("--warmup", "--lead-in", "--distributions", "--until-compacted", "--node-setting");
     private static final List<String> PHASE_OPTIONS = List.of(
             "--state-machines",
             "--phases",
@@ -263,6 +265,32 @@ final class BenchCompareCommand implements Callable<Integer> {
                     "With --ledger, the unmeasured load before each window; a bare number is seconds. Default: ${DEFAULT-VALUE}.")
     private Duration leadIn;
 
+    @Option(
+            names = "--distributions",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "uniform",
+            description =
+                    "With --ledger, how accounts are chosen: uniform or zipfian. Each has its own rounds, after one fill. Default: ${DEFAULT-VALUE}.")
+    private List<KeyDistribution> distributions;
+
+    @Option(
+            names = "--until-compacted",
+            paramLabel = "TIME",
+            defaultValue = "0s",
+            converter = Converters.TimeOrNone.class,
+            description =
+                    "With --ledger, extend the warm-up and each distribution's last window to the end of a compaction cycle, but to at most this"
+                            + " length; a bare number is seconds. Default: ${DEFAULT-VALUE}, which extends nothing.")
+    private Duration untilCompacted;
+
+    @Option(
+            names = "--node-setting",
+            paramLabel = "KEY=VALUE",
+            description =
+                    "With --ledger, a configuration key of Quorate's nodes; may be repeated. SOFAJRaft's store gets the same memory. Default: none.")
+    private Map<String, String> nodeSettings = Map.of();
+
     @Mixin
     private ReportOutput output;
 
@@ -317,13 +345,14 @@ final class BenchCompareCommand implements Callable<Integer> {
 
     private int compareLedgers() throws IOException, InterruptedException {
         refuseOptions(PHASE_OPTIONS, " does not apply to --ledger");
+        refuseIf(distributions.isEmpty(), "--distributions needs a name");
         refuseIf(!LedgerComparison.SYSTEMS.containsAll(systems), "--ledger runs only on raft, paxos and sofajraft");
         List<ComparedSystem> chosen = systems.isEmpty()
                 ? LedgerComparison.SYSTEMS
                 : systems.stream().distinct().toList();
         refuseIf(
                 chosen.contains(ComparedSystem.SOFAJRAFT) && !PeerServers.jraftHasLedger(peers),
-                "there is no SOFAJRaft server with the ledger in " + peers + "; build it with '" + BUILD
+                "there is no up-to-date SOFAJRaft server in " + peers + "; build it with '" + BUILD
                         + "', or pass --systems raft,paxos");
         LedgerPlan plan = new LedgerPlan(
                 ledgerBytes,
@@ -334,7 +363,11 @@ final class BenchCompareCommand implements Callable<Integer> {
                 peerElection.toMillis(),
                 nodes.arguments(),
                 quorateJvmArgs,
-                peers.toAbsolutePath().toString());
+                peers.toAbsolutePath().toString(),
+                distributions.stream().distinct().toList(),
+                untilCompacted.toMillis(),
+                nodeSettings,
+                NodeSettings.memoryBytes(nodeSettings, nodes.arguments()));
         LedgerResult result = new LedgerComparison(plan, output::progress)
                 .run(chosen, system -> nodes.launch(system + "-ledger").processes(), machine());
         output.print(LedgerReport.text(result), Output.toJson(result), () -> LedgerReport.html(result));

@@ -33,7 +33,7 @@ final class BenchWorkload implements Closeable {
             names = "--param",
             paramLabel = "KEY=VALUE",
             description =
-                    "A parameter of the workload; may be repeated. Default: for the ledger, size=64MiB and hints=true.")
+                    "A parameter of the workload; may be repeated. Default: for the ledger, size=64MiB, distribution=uniform (or zipfian) and hints=true.")
     private Map<String, String> parameters = Map.of();
 
     private Optional<ApplicationJars> opened = Optional.empty();

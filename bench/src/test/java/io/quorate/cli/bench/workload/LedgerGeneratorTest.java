@@ -57,6 +57,32 @@ class LedgerGeneratorTest implements LedgerRules.Reader {
     }
 
     @Test
+    void zipfianTransfersFavourAFewAccountsThatAreNotNeighbours() {
+        assertThat(usesByAccount().values()).allMatch(uses -> uses < 100);
+
+        generator.configure(Map.of("distribution", "zipfian"));
+        List<Long> hot = usesByAccount().entrySet().stream()
+                .filter(account -> account.getValue() > 350)
+                .map(Map.Entry::getKey)
+                .toList();
+
+        // The three hottest accounts expect 1,500, 760 and 510 of the 40,000 uses.
+        assertThat(hot).hasSizeBetween(3, 8).noneMatch(account -> hot.contains(account + 1));
+        assertThat(check()).contains("5,000 accounts with a sum of 5,000,000");
+    }
+
+    private Map<Long, Integer> usesByAccount() {
+        Map<Long, Integer> uses = new TreeMap<>();
+        for (int i = 0; i < 20_000; i++) {
+            LedgerRules.apply(generator.command(random).toArray(), this, (key, row) -> {
+                rows.put(key, row);
+                uses.merge(Bytes.wrap(key).longAt(0), 1, Integer::sum);
+            });
+        }
+        return uses;
+    }
+
+    @Test
     void hintsNameBothAccountsUnlessTheyAreOff() {
         Bytes transfer = generator.command(random);
         List<Bytes> written = new ArrayList<>();
