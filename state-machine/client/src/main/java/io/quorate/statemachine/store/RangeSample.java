@@ -6,25 +6,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** The first keys of a range that is to be deleted. Many range tombstones slow RocksDB's reads, so a short range is deleted key by key. */
+/**
+ * The first rows of a range that is to be deleted. Many range tombstones slow RocksDB's reads, so a short range is deleted key by key. A scan
+ * cannot list keys without reading their values, so a range is short only if it also has few bytes.
+ */
 final class RangeSample implements StateView.Visitor {
     private static final int MAX_KEYS = 1024;
-    private static final long MAX_KEY_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 256 << 10;
 
     private final List<Bytes> keys = new ArrayList<>();
-    private long keyBytes;
-    private long valueBytes;
+    private long bytes;
 
     @Override
     public boolean visit(Bytes key, Bytes value) {
         keys.add(key);
-        keyBytes += key.length();
-        valueBytes += value.length();
+        bytes += (long) key.length() + value.length();
         return isWholeRange();
     }
 
     boolean isWholeRange() {
-        return keys.size() < MAX_KEYS && keyBytes < MAX_KEY_BYTES;
+        return keys.size() < MAX_KEYS && bytes < MAX_BYTES;
     }
 
     List<Bytes> keys() {
@@ -34,6 +35,6 @@ final class RangeSample implements StateView.Visitor {
     /** The range begins at its first key, so that the tombstones of a queue that is trimmed again and again do not overlap. */
     DeletedRanges.Range rangeUpTo(Optional<Bytes> to) {
         return new DeletedRanges.Range(
-                KeyGaps.copy(keys.get(0)), KeyGaps.copy(to.orElse(KeyGaps.END)), (keyBytes + valueBytes) / keys.size());
+                KeyGaps.copy(keys.get(0)), KeyGaps.copy(to.orElse(KeyGaps.END)), bytes / keys.size());
     }
 }

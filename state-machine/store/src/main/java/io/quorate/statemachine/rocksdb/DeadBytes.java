@@ -20,6 +20,11 @@ final class DeadBytes {
 
     private static final int MAX_GAP = 512;
 
+    /** A sample reads its whole value, so it counts as one more change for each so many bytes, up to a limit. */
+    private static final int READ_BYTES_PER_CHANGE = 8 << 10;
+
+    private static final int MAX_CHANGES_PER_SAMPLE = 4 * CHANGES_PER_STEP;
+
     private final AtomicLong bytes = new AtomicLong();
     private final Sampler deletions = new Sampler();
     private final Sampler shortValues = new Sampler();
@@ -30,13 +35,32 @@ final class DeadBytes {
 
     private double rangeBytesPerRow;
 
+    /** The sum of one row of each of these ranges. A share is 0 if its range lies within a block, as many references to blobs do. */
+    private long rangeLeastBytes;
+
+    /** The part of the estimate that ranges have added. Guarded by this. */
+    private long countedRangeBytes;
+
+    /** Picks one change at random from each group of consecutive changes. Few samples then suffice where the rows are alike. */
     private static final class Sampler {
         private final AtomicLong changes = new AtomicLong();
+        private int gap;
+        private int leftInGroup;
+        private int picked;
 
         /** Returns for how many changes this one stands; 0 if it is no sample. */
         int nextWeight() {
-            int gap = (int) Math.min(MAX_GAP, 1 + changes.getAndIncrement() / CHANGES_PER_STEP);
-            return ThreadLocalRandom.current().nextInt(gap) == 0 ? gap : 0;
+            long earlier = changes.getAndIncrement();
+            if (leftInGroup == 0 || earlier == 0) {
+                gap = (int) Math.min(MAX_GAP, 1 + earlier / CHANGES_PER_STEP);
+                leftInGroup = gap;
+                picked = ThreadLocalRandom.current().nextInt(gap);
+            }
+            return --leftInGroup == picked ? gap : 0;
+        }
+
+        void hasRead(long rowBytes) {
+            changes.addAndGet(Math.min(MAX_CHANGES_PER_SAMPLE, rowBytes / READ_BYTES_PER_CHANGE));
         }
     }
 
@@ -44,9 +68,11 @@ final class DeadBytes {
     void beforeWrite(Map<Bytes, Optional<Bytes>> changes, ToIntFunction<Bytes> rowBytes) {
         changes.forEach((key, value) -> {
             int length = value.isPresent() ? value.get().length() : 0;
-            int weight = length > SHORT_VALUE_BYTES ? 0 : (value.isPresent() ? shortValues : deletions).nextWeight();
+            Sampler sampler = value.isPresent() ? shortValues : deletions;
+            int weight = length > SHORT_VALUE_BYTES ? 0 : sampler.nextWeight();
             if (weight > 0) {
                 long before = rowBytes.applyAsInt(key);
+                sampler.hasRead(before);
                 long after = value.isPresent() ? StoreDatabase.rowBytes(key.length(), length) : 0;
                 bytes.addAndGet(before > 2 * after ? weight * (before - after) : 0);
             }
@@ -57,17 +83,31 @@ final class DeadBytes {
     synchronized void beforeDeletion(double shareOfTables, long rowBytes) {
         rangeShare += shareOfTables;
         rangeBytesPerRow += shareOfTables * rowBytes;
+        rangeLeastBytes += rowBytes;
     }
 
     synchronized boolean hasUncountedRanges() {
-        return rangeShare > 0;
+        return rangeShare > 0 || rangeLeastBytes > 0;
     }
 
     /** Large values lie outside the tables, so a range of them is measured by its rows. */
     synchronized void countRanges(StoreDatabase.Totals totals) {
-        bytes.addAndGet((long) Math.max(rangeShare * totals.bytes(), rangeBytesPerRow * totals.rows()));
+        long byShare = (long) Math.max(rangeShare * totals.bytes(), rangeBytesPerRow * totals.rows());
+        long counted = Math.max(byShare, rangeLeastBytes);
+        bytes.addAndGet(counted);
+        countedRangeBytes += counted;
+        forgetUncountedRanges();
+    }
+
+    private void forgetUncountedRanges() {
         rangeShare = 0;
         rangeBytesPerRow = 0;
+        rangeLeastBytes = 0;
+    }
+
+    /** Returns the part of the estimate that comes from ranges. It can be far too low if they held large values. */
+    synchronized long inRanges() {
+        return countedRangeBytes;
     }
 
     /** Returns the estimate, and samples the next changes densely again. */
@@ -87,8 +127,8 @@ final class DeadBytes {
     }
 
     synchronized void reset() {
-        rangeShare = 0;
-        rangeBytesPerRow = 0;
+        forgetUncountedRanges();
+        countedRangeBytes = 0;
         bytes.set(0);
     }
 }

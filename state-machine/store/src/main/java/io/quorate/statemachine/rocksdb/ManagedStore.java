@@ -21,7 +21,7 @@ public interface ManagedStore extends StateStore {
     /** Returns the time that writes have waited for flushes and compactions. It does not block. */
     StallClock stalls();
 
-    /** Returns true if a large part of the tables has probably been deleted since the last {@link #compactIfSparse}. */
+    /** Returns true if much may have been deleted since the last {@link #compactIfSparse}, or if small files have piled up. */
     boolean mayBeSparse();
 
     /** As {@link #reclaim}, but at a pace that spares the writers. A close of the store ends it with an exception. */

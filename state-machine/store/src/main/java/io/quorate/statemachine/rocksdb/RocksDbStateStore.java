@@ -336,6 +336,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 rangesSinceFlush = 0;
                 flush(false);
             }
+            database.blobs().wrote(encoded.length);
             budget.wrote(encoded.length, stalls);
             bytesSincePaced += encoded.length;
             if (bytesSincePaced >= PACE_EVERY_BYTES || lastBacklog.delayNanos(bytesSincePaced) >= MIN_DELAY_NANOS) {
@@ -531,8 +532,9 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 dead.countRanges(database.totals());
             }
             long deadBytes = dead.estimate();
-            return deadBytes >= Math.max(MIN_DEAD_BYTES, diskBytes / 4)
-                    && deadBytes >= database.totals().bytes() / 3;
+            return database.blobs().wantReclaim(dead.inRanges(), MIN_DEAD_BYTES)
+                    || deadBytes >= Math.max(MIN_DEAD_BYTES, diskBytes / 4)
+                            && deadBytes >= database.totals().bytes() / 3;
         } catch (RocksDBException e) {
             throw failed("asking for the size of", e);
         } finally {

@@ -256,8 +256,13 @@ final class StoreDatabase implements AutoCloseable {
         return db.getLongProperty(TABLE_BYTES) + blobs.sizeBytes();
     }
 
-    /** Compacts all tables if that frees a quarter of them. Checkpoints link the old tables, so all live data must fit into the budget. */
+    /** Compacts the store if that is likely to pay. Checkpoints link the old files, so all that it writes must fit into the budget. */
     void reclaim(long budgetBytes, Runnable checkOpen) throws RocksDBException {
+        blobs.reclaim(budgetBytes, () -> hasFewLiveBytes(budgetBytes, checkOpen));
+    }
+
+    /** Returns true if the live rows fit into the budget, and into three quarters of the store. It reads no more than that. */
+    private boolean hasFewLiveBytes(long budgetBytes, Runnable checkOpen) throws RocksDBException {
         long left = Math.min(budgetBytes, totals().bytes() / 4 * 3);
         try (ReadOptions once = new ReadOptions().setFillCache(false);
                 RocksIterator rows = db.newIterator(once)) {
@@ -267,9 +272,7 @@ final class StoreDatabase implements AutoCloseable {
             }
             rows.status();
         }
-        if (left > 0) {
-            blobs.compactAll();
-        }
+        return left > 0;
     }
 
     /** True if memtables are being flushed, or wait for a thread to do it. */
