@@ -32,7 +32,7 @@ public final class JraftServer {
 
     /**
      * Takes the directory, the node's index, all Raft ports, the client port, the state machine and the election timeout in ms. The ledger
-     * also takes the bytes of a memtable and of the block cache.
+     * also takes the bytes of a memtable.
      */
     public static void main(String[] args) throws IOException, RocksDBException {
         Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> halt(failure));
@@ -58,7 +58,7 @@ public final class JraftServer {
             throws IOException, RocksDBException {
         return switch (args[4]) {
             case "rocksdb" -> Optional.of(new PutStore(directory));
-            case "ledger" -> Optional.of(new LedgerStore(directory, new LedgerOptions(Long.parseLong(args[6]), Long.parseLong(args[7]))));
+            case "ledger" -> Optional.of(new LedgerStore(directory, new LedgerOptions(Long.parseLong(args[6]))));
             case "none" -> Optional.empty();
             default -> throw new IllegalArgumentException("unknown state machine " + args[4]);
         };

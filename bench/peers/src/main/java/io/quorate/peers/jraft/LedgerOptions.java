@@ -4,16 +4,15 @@ import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.CompressionType;
 import org.rocksdb.InfoLogLevel;
-import org.rocksdb.LRUCache;
 import org.rocksdb.Options;
 
 /**
- * The options of the ledger's store. The levels follow the size of a memtable, so a smaller memory gives a smaller store of the same shape.
- * The report states them; see LedgerConditions in the module bench.
+ * The options of the ledger's store. Uncompressed blocks are read in place from mapped tables, so the memory goes to memtables instead of a
+ * block cache. The levels follow the size of a memtable. The report states all this; see LedgerConditions in the module bench.
  */
-record LedgerOptions(long memtableBytes, long blockCacheBytes) {
+record LedgerOptions(long memtableBytes) {
     private static final int MEMTABLES = 2;
-    private static final int LEVEL_ZERO_TABLES = 4;
+    private static final int LEVEL_ZERO_TABLES = 3;
 
     Options create() {
         return new Options()
@@ -27,13 +26,14 @@ record LedgerOptions(long memtableBytes, long blockCacheBytes) {
                 .setLevelZeroSlowdownWritesTrigger(48)
                 .setLevelZeroStopWritesTrigger(64)
                 .setCompressionType(CompressionType.NO_COMPRESSION)
-                .setMaxBytesForLevelBase(2 * LEVEL_ZERO_TABLES * memtableBytes)
-                .setTargetFileSizeBase(memtableBytes / 2)
+                .setMaxBytesForLevelBase(memtableBytes)
+                .setTargetFileSizeBase(memtableBytes / 8)
                 .setMaxBackgroundJobs(Math.max(2, Runtime.getRuntime().availableProcessors()))
+                .setAllowMmapReads(true)
                 .setBytesPerSync(1 << 20)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setTableFormatConfig(new BlockBasedTableConfig()
-                        .setBlockCache(new LRUCache(blockCacheBytes))
+                        .setNoBlockCache(true)
                         .setBlockSize(4 << 10)
                         .setFilterPolicy(new BloomFilter(10)));
     }

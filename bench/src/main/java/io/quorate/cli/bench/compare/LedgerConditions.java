@@ -1,6 +1,5 @@
 package io.quorate.cli.bench.compare;
 
-import io.quorate.cli.bench.peer.JraftMemory;
 import io.quorate.cli.bench.peer.PeerServers;
 import io.quorate.cli.bench.workload.KeyDistribution;
 import io.quorate.cli.ledger.LedgerRules;
@@ -62,17 +61,11 @@ final class LedgerConditions {
     }
 
     private static String jraftStore(LedgerPlan plan) {
-        JraftMemory memory = plan.jraftMemory();
         return CompareConditions.text(
-                "SOFAJRaft's store: the RocksDB release that it depends on, without a WAL or compression. It has the same %,d MiB: %d memtables of"
-                        + " %,d MiB with Bloom filters, %,d MiB for whole indexes and Bloom filters (10 bits a key), and a block cache of %,d MiB."
-                        + " It reads blocks of 4 KiB through the page cache. Compactions start at 4 tables in level 0, and are not paced. RocksDB's"
-                        + " row cache is off: it caches a row of one table, and a transfer replaces each row that it reads, so it would never hit."
-                        + " The Raft log has a RocksDB of its own, whose memory is not counted.",
-                plan.memoryBytes() >> 20,
-                JraftMemory.MEMTABLES,
-                memory.memtableBytes() >> 20,
-                memory.indexBytes() >> 20,
-                memory.blockCacheBytes() >> 20);
+                "SOFAJRaft's store: the RocksDB release that it depends on, without a WAL or compression. It has the same %,d MiB: two memtables of"
+                        + " %,d MiB with Bloom filters, and the rest for whole indexes and Bloom filters (10 bits a key). It maps its tables and reads"
+                        + " blocks of 4 KiB in the page cache, which costs it less than a block cache or a row cache. Compactions start when level 0"
+                        + " has three tables or a memtable's size, and are not paced. The RocksDB of its Raft log is not counted.",
+                plan.memoryBytes() >> 20, plan.jraftMemtableBytes() >> 20);
     }
 }

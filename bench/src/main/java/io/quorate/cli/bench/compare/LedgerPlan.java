@@ -1,6 +1,5 @@
 package io.quorate.cli.bench.compare;
 
-import io.quorate.cli.bench.peer.JraftMemory;
 import io.quorate.cli.bench.workload.KeyDistribution;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +40,9 @@ public record LedgerPlan(
         nodeSettings = Map.copyOf(nodeSettings);
     }
 
-    JraftMemory jraftMemory() {
-        return JraftMemory.of(memoryBytes, stateBytes);
+    /** Two memtables share what the indexes and filters leave. Those take about 1/100 of the tables, which exceed the state by about half. */
+    long jraftMemtableBytes() {
+        return (memoryBytes - Math.min(stateBytes / 64, memoryBytes / 2)) / 2;
     }
 
     List<String> nodeJvmArgs() {

@@ -69,7 +69,7 @@ final class LedgerServers implements AutoCloseable {
     private CommandCluster start() throws IOException, InterruptedException {
         if (system == ComparedSystem.SOFAJRAFT) {
             return new PeerServers(processes, ServerNetwork.LOOPBACK, plan.peerElectionMillis())
-                    .jraftLedger(Path.of(plan.peers()), plan.jvmArgs(), plan.jraftMemory());
+                    .jraftLedger(Path.of(plan.peers()), plan.jvmArgs(), plan.jraftMemtableBytes());
         }
         return new CommandShard(OneShardCluster.start(
                 processes, plan.nodeJvmArgs(), NodeSettings.lines(plan.nodeSettings()), new Consensus(system.toString(), Map.of()), ledger.application()));

@@ -69,9 +69,8 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
         return startJraft(build, jvmArgs, stateMachine, List.of());
     }
 
-    public CommandCluster jraftLedger(Path build, List<String> jvmArgs, JraftMemory memory) throws IOException, InterruptedException {
-        List<String> sizes = List.of(String.valueOf(memory.memtableBytes()), String.valueOf(memory.blockCacheBytes()));
-        return new JraftCommands(startJraft(build, jvmArgs, "ledger", sizes), this);
+    public CommandCluster jraftLedger(Path build, List<String> jvmArgs, long memtableBytes) throws IOException, InterruptedException {
+        return new JraftCommands(startJraft(build, jvmArgs, "ledger", List.of(String.valueOf(memtableBytes))), this);
     }
 
     private LeaderFollowingClient<JraftEndpoint> startJraft(Path build, List<String> jvmArgs, String stateMachine, List<String> storeArgs)
