@@ -54,8 +54,7 @@ public final class JraftServer {
         }
     }
 
-    private static Optional<RocksStore> store(String[] args, Path directory)
-            throws IOException, RocksDBException {
+    private static Optional<RocksStore> store(String[] args, Path directory) throws IOException, RocksDBException {
         return switch (args[4]) {
             case "rocksdb" -> Optional.of(new PutStore(directory));
             case "ledger" -> Optional.of(new LedgerStore(directory, new LedgerOptions(Long.parseLong(args[6]))));

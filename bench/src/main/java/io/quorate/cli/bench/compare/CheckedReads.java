@@ -36,7 +36,8 @@ final class CheckedReads implements LoadOperation {
     static CheckedReads write(KeyValueTarget target, int keys, LongFunction<byte[]> values)
             throws InterruptedException {
         int count = Math.min(keys, MAX_KEYS);
-        RepeatableRequests.DEFAULT.sendAll(count, FILL_OUTSTANDING, number -> target.put(FIRST_KEY + number, values.apply(number)));
+        RepeatableRequests.DEFAULT.sendAll(
+                count, FILL_OUTSTANDING, number -> target.put(FIRST_KEY + number, values.apply(number)));
         return new CheckedReads(target, count, values);
     }
 

@@ -59,7 +59,8 @@ final class CompactionCycles {
     }
 
     Progress progress() {
-        long rewritten = servers.stream().mapToLong(server -> server.deletedBytes).sum();
+        long rewritten =
+                servers.stream().mapToLong(server -> server.deletedBytes).sum();
         long tables = servers.stream()
                 .flatMap(server -> server.known.values().stream())
                 .mapToLong(Long::longValue)

@@ -30,7 +30,10 @@ public record LedgerPlan(
         List<String> jvmArgs,
         List<String> quorateJvmArgs,
         String peers,
- List<KeyDistribution> distributions, long untilCompactedMillis, Map<String, String> nodeSettings, long memoryBytes) {
+        List<KeyDistribution> distributions,
+        long untilCompactedMillis,
+        Map<String, String> nodeSettings,
+        long memoryBytes) {
     static final int OUTSTANDING = 256;
 
     public LedgerPlan {

@@ -32,7 +32,8 @@ public record LedgerResult(
      * @param sameLeader whether that server still led after the window
      * @param seconds the length of the window
      */
-    public record Round(PutFigures figures, List<Double> serverCores, double resumeSeconds, boolean sameLeader, double seconds) {}
+    public record Round(
+            PutFigures figures, List<Double> serverCores, double resumeSeconds, boolean sameLeader, double seconds) {}
 
     /**
      * All rounds of a trial together. Unlike a median, this cannot leave out the round that had the compactions.
@@ -74,7 +75,14 @@ public record LedgerResult(
      * @param finalBytes the same after the last round of all distributions
      * @param checked what the final check found
      */
-    public record Trial(ComparedSystem system, long filledBytes, long finalBytes, String checked, List<Round> rounds, KeyDistribution distribution, Total total) {
+    public record Trial(
+            ComparedSystem system,
+            long filledBytes,
+            long finalBytes,
+            String checked,
+            List<Round> rounds,
+            KeyDistribution distribution,
+            Total total) {
         @JsonProperty
         public double perSecond() {
             return median(PutFigures::perSecond);
@@ -112,7 +120,8 @@ public record LedgerResult(
                 .forEach(trial -> peerOf(trial)
                         .ifPresent(peer -> ratios.put(
                                 trial.system(),
-                                new Ratios(trial.perSecond() / peer.perSecond(), trial.p99Millis() / peer.p99Millis()))));
+                                new Ratios(
+                                        trial.perSecond() / peer.perSecond(), trial.p99Millis() / peer.p99Millis()))));
         return ratios;
     }
 

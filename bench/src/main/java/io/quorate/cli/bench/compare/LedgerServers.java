@@ -72,7 +72,11 @@ final class LedgerServers implements AutoCloseable {
                     .jraftLedger(Path.of(plan.peers()), plan.jvmArgs(), plan.jraftMemtableBytes());
         }
         return new CommandShard(OneShardCluster.start(
-                processes, plan.nodeJvmArgs(), NodeSettings.lines(plan.nodeSettings()), new Consensus(system.toString(), Map.of()), ledger.application()));
+                processes,
+                plan.nodeJvmArgs(),
+                NodeSettings.lines(plan.nodeSettings()),
+                new Consensus(system.toString(), Map.of()),
+                ledger.application()));
     }
 
     private void choose(KeyDistribution distribution) {
@@ -87,10 +91,15 @@ final class LedgerServers implements AutoCloseable {
         awaitSettledTables();
         filledBytes = new StoreTables(cluster.store(cluster.control().leader())).bytes();
         compactions = new CompactionCycles(
-                IntStream.range(0, KeyValueCluster.SERVERS).mapToObj(cluster::store).toList(), plan.stateBytes());
+                IntStream.range(0, KeyValueCluster.SERVERS)
+                        .mapToObj(cluster::store)
+                        .toList(),
+                plan.stateBytes());
         progress.accept("warming up");
         progress.accept("transfers in each second of the warm-up: "
-                + load(plan.warmupMillis(), plan.untilCompactedMillis()).figures().series());
+                + load(plan.warmupMillis(), plan.untilCompactedMillis())
+                        .figures()
+                        .series());
         warmLeader = cluster.control().leader();
         suspend();
     }
@@ -152,7 +161,13 @@ final class LedgerServers implements AutoCloseable {
         suspend();
         return plan.distributions().stream()
                 .map(keys -> new LedgerResult.Trial(
-                        system, filledBytes, finalBytes, checked, rounds.get(keys).rounds(), keys, totals.get(keys)))
+                        system,
+                        filledBytes,
+                        finalBytes,
+                        checked,
+                        rounds.get(keys).rounds(),
+                        keys,
+                        totals.get(keys)))
                 .toList();
     }
 

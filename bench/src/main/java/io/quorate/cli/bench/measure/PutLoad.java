@@ -122,7 +122,8 @@ public final class PutLoad {
         return new Measured(
                 figures(perSecond, LatencySummary.of(latencies), cpu, errors, series),
                 cpu.processes().subList(0, cpu.processes().size() - 1),
- latencies, (end - start) / 1e9);
+                latencies,
+                (end - start) / 1e9);
     }
 
     private CompletableFuture<Void> put(KeyValueTarget target, long keys) {

@@ -52,7 +52,8 @@ final class LeaderFollowingClient<E extends PeerEndpoint> implements KeyValueClu
 
     private <T> void attempt(Function<E, CompletableFuture<T>> request, CompletableFuture<T> result, long deadline) {
         CompletableFuture<Integer> tried = leader;
-        // A search can outlast the deadline. By then the caller may have repeated the request, and gone on to later ones.
+        // A search can outlast the deadline. By then the caller may have repeated the request, and gone on to later
+        // ones.
         CompletableFuture<T> answer = tried.thenCompose(server -> System.nanoTime() - deadline > 0
                 ? CompletableFuture.failedFuture(
                         new TimeoutException("no leader took the request within " + TIMEOUT.toSeconds() + " s"))

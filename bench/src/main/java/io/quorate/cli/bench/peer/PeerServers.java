@@ -69,11 +69,13 @@ public record PeerServers(ProcessCluster processes, ServerNetwork network, long 
         return startJraft(build, jvmArgs, stateMachine, List.of());
     }
 
-    public CommandCluster jraftLedger(Path build, List<String> jvmArgs, long memtableBytes) throws IOException, InterruptedException {
+    public CommandCluster jraftLedger(Path build, List<String> jvmArgs, long memtableBytes)
+            throws IOException, InterruptedException {
         return new JraftCommands(startJraft(build, jvmArgs, "ledger", List.of(String.valueOf(memtableBytes))), this);
     }
 
-    private LeaderFollowingClient<JraftEndpoint> startJraft(Path build, List<String> jvmArgs, String stateMachine, List<String> storeArgs)
+    private LeaderFollowingClient<JraftEndpoint> startJraft(
+            Path build, List<String> jvmArgs, String stateMachine, List<String> storeArgs)
             throws IOException, InterruptedException {
         List<Integer> ports = FreePorts.pick(2 * SERVERS);
         String raftPorts = ports.stream().skip(SERVERS).map(String::valueOf).collect(Collectors.joining(","));

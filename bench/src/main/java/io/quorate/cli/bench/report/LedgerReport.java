@@ -28,7 +28,12 @@ public final class LedgerReport extends ReportPage {
     public static String text(LedgerResult result) {
         LedgerReport report = new LedgerReport(result);
         List<String> parts = new ArrayList<>(List.of(
-                result.machine(), TextReport.table(report.totals()), TOTALS_LEGEND, TextReport.table(report.medians()), TextReport.table(report.rounds()), LEGEND));
+                result.machine(),
+                TextReport.table(report.totals()),
+                TOTALS_LEGEND,
+                TextReport.table(report.medians()),
+                TextReport.table(report.rounds()),
+                LEGEND));
         parts.add("- " + String.join("\n- ", result.conditions()));
         result.warnings().forEach(warning -> parts.add("Warning: " + warning));
         parts.addAll(result.problems());
@@ -58,21 +63,35 @@ public final class LedgerReport extends ReportPage {
     private List<List<String>> totals() {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of(
-                "system", "keys", "transfers/s", "p99 ms", "server CPU", "JIT", "seconds", "cycles", "rewritten MiB", "tables MiB"));
+                "system",
+                "keys",
+                "transfers/s",
+                "p99 ms",
+                "server CPU",
+                "JIT",
+                "seconds",
+                "cycles",
+                "rewritten MiB",
+                "tables MiB"));
         for (LedgerResult.Trial trial : result.trials()) {
             LedgerResult.Total total = trial.total();
             LedgerResult.Compactions compactions = total.compactions();
             rows.add(List.of(
                     trial.system().toString(),
                     trial.distribution().toString(),
-                    Figures.count(total.perSecond()) + ratio(trial, each -> each.total().perSecond()),
-                    Figures.millis(total.p99Millis()) + ratio(trial, each -> each.total().p99Millis()),
-                    Figures.count(total.serverCpuMicros()) + ratio(trial, each -> each.total().serverCpuMicros()),
+                    Figures.count(total.perSecond())
+                            + ratio(trial, each -> each.total().perSecond()),
+                    Figures.millis(total.p99Millis())
+                            + ratio(trial, each -> each.total().p99Millis()),
+                    Figures.count(total.serverCpuMicros())
+                            + ratio(trial, each -> each.total().serverCpuMicros()),
                     Figures.count(total.compilerCpuMicros()),
                     Figures.count(total.seconds()),
-                    compactions.cycles() + (compactions.beganWithCycle() && compactions.endedWithCycle() ? "" : " and a part"),
+                    compactions.cycles()
+                            + (compactions.beganWithCycle() && compactions.endedWithCycle() ? "" : " and a part"),
                     Figures.count(compactions.rewrittenBytes() >> 20),
-                    Figures.count(compactions.tableBytesBefore() >> 20) + " to " + Figures.count(compactions.tableBytesAfter() >> 20)));
+                    Figures.count(compactions.tableBytesBefore() >> 20) + " to "
+                            + Figures.count(compactions.tableBytesAfter() >> 20)));
         }
         return rows;
     }
@@ -103,7 +122,9 @@ public final class LedgerReport extends ReportPage {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of(
                 "system",
-                "keys", "round", "seconds",
+                "keys",
+                "round",
+                "seconds",
                 "transfers/s",
                 "p50 ms",
                 "p99 ms",
@@ -119,7 +140,9 @@ public final class LedgerReport extends ReportPage {
                 PutFigures figures = round.figures();
                 rows.add(List.of(
                         trial.system().toString(),
-                        trial.distribution().toString(), String.valueOf(++number), Figures.count(round.seconds()),
+                        trial.distribution().toString(),
+                        String.valueOf(++number),
+                        Figures.count(round.seconds()),
                         Figures.count(figures.perSecond()),
                         Figures.millis(figures.p50Millis()),
                         Figures.millis(figures.p99Millis()),

@@ -70,7 +70,8 @@ final class BenchCompareCommand implements Callable<Integer> {
     private static final List<ComparedSystem> DEFAULT_SYSTEMS =
             List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT, ComparedSystem.ETCD);
 
-    private static final List<String> LEDGER_OPTIONS = List.of("--warmup", "--lead-in", "--distributions", "--until-compacted", "--node-setting");
+    private static final List<String> LEDGER_OPTIONS =
+            List.of("--warmup", "--lead-in", "--distributions", "--until-compacted", "--node-setting");
     private static final List<String> PHASE_OPTIONS = List.of(
             "--state-machines",
             "--phases",
