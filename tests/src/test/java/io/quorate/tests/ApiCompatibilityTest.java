@@ -24,6 +24,7 @@ import javassist.bytecode.AccessFlag;
 import javassist.bytecode.ClassFile;
 import javassist.bytecode.DuplicateMemberException;
 import javassist.bytecode.MethodInfo;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -68,6 +69,23 @@ class ApiCompatibilityTest {
                         APPLICATION + ".mustImplement(): METHOD_ADDED_TO_INTERFACE",
                         SHIPPING_CONFIG + ": CLASS_REMOVED")
                 .noneMatch(finding -> finding.contains("harmless"));
+    }
+
+    @Test
+    void aNewBaselineStopsAtMembersThatAreMarkedInternal() throws IOException {
+        Map<String, ClassFile> classes = currentClasses(BASELINES.resolve("3566c99a.jar"));
+
+        assertThat(ApiSignatures.stableApi(classes, ApiMarks.read(Path.of(".."))))
+                .extracting(ClassFile::getName)
+                .contains(BYTES, SHIPPING_CONFIG)
+                .doesNotContain(
+                        "io.quorate.statemachine.shard.lifecycle.ShardHost",
+                        "io.quorate.statemachine.host.ShardShipping",
+                        "io.quorate.statemachine.cluster.status.MetadataCopy");
+        assertThat(classes.get("io.quorate.statemachine.host.HostedShard").getMethods())
+                .extracting(MethodInfo::getName)
+                .contains("shipping")
+                .doesNotContain("recentFailures");
     }
 
     private static void addMethod(ClassFile type, String name, int flags) throws DuplicateMemberException {

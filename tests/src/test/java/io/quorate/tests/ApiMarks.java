@@ -5,9 +5,11 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -15,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * What the sources say of themselves: each package's Javadoc has a sentence that begins with {@code API: stable} or {@code API:
- * internal}; {@code but for} in it names types that are the other one, and a type's own Javadoc may say it, too.
+ * internal}; {@code but for} in it names types that are the other one, and a type's own Javadoc may say it, too. The Javadoc of a
+ * method may say {@code API: internal}, which covers its overloads, and the description of a record's component may be {@code internal}.
  */
 final class ApiMarks {
     /** Of a type or package. */
@@ -27,10 +30,13 @@ final class ApiMarks {
     private static final Pattern SENTENCE =
             Pattern.compile("API: (stable|internal)([^.]*(?:\\.[a-z][^.]*|\\.[A-Z]\\w*}[^.]*)*)\\.");
     private static final Pattern LINK = Pattern.compile("\\{@link\\s+([\\w.]+)}");
+    private static final Pattern INTERNAL_METHOD = Pattern.compile("(?s)API: internal\\.(?>.*?\\*/)[^(;{=]*?(\\w+)\\(");
+    private static final Pattern INTERNAL_COMPONENT = Pattern.compile("(?m)^ \\* @param (\\w+) internal$");
     private static final Pattern PACKAGE = Pattern.compile("(?m)^package ([\\w.]+);");
 
     private final Map<String, Mark> packages = new TreeMap<>();
     private final Map<String, Mark> types = new TreeMap<>();
+    private final Set<String> internalMembers = new HashSet<>();
     private final List<String> unmarked = new ArrayList<>();
 
     private ApiMarks() {}
@@ -86,6 +92,9 @@ final class ApiMarks {
         if (begin >= 0 && begin < end) {
             String type = nameOf(text) + "." + file.getFileName().toString().replace(".java", "");
             sentence(text.substring(begin, end)).ifPresent(found -> types.put(type, mark(found)));
+            Stream.of(INTERNAL_METHOD, INTERNAL_COMPONENT)
+                    .flatMap(pattern -> pattern.matcher(text).results())
+                    .forEach(member -> internalMembers.add(type + "#" + member.group(1)));
         }
     }
 
@@ -114,6 +123,11 @@ final class ApiMarks {
     /** Of a top-level type; empty if neither it nor its package says. */
     Optional<Mark> of(String packageName, String type) {
         return Optional.ofNullable(types.getOrDefault(packageName + "." + type, packages.get(packageName)));
+    }
+
+    /** Returns whether a method or a component of a top-level type has a mark of its own that says so. */
+    boolean isInternal(String type, String member) {
+        return internalMembers.contains(type + "#" + member);
     }
 
     /** Types that a mark names, whether they exist or not. */

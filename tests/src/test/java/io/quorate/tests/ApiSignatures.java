@@ -16,8 +16,10 @@ import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -29,8 +31,8 @@ import javassist.bytecode.MethodInfo;
 import javassist.bytecode.SignatureAttribute;
 
 /**
- * Writes and reads the API baseline: a jar with the signatures of the stable types and of every type that these signatures reach. The
- * jar has no method bodies and no private members.
+ * Writes and reads the API baseline: a jar with the signatures of the stable types and of every type that these signatures reach. It
+ * stops at members that are marked internal. The jar has no method bodies and no private members.
  */
 final class ApiSignatures {
     private static final Pattern OWN_TYPE = Pattern.compile("L(io/quorate/[\\w/$]+)");
@@ -59,7 +61,7 @@ final class ApiSignatures {
         return classes;
     }
 
-    private static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ApiMarks marks) {
+    static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ApiMarks marks) {
         Deque<ClassFile> pending = new ArrayDeque<>();
         classes.values().stream()
                 .filter(type -> isExported(type) && isStable(type.getName(), marks))
@@ -69,7 +71,10 @@ final class ApiSignatures {
             ClassFile type = pending.remove();
             if (api.putIfAbsent(type.getName(), type) == null) {
                 strip(type);
-                Stream.concat(typesInSignatures(type), nestedTypes(type, classes))
+                Set<String> unreached = removeInternalMembers(type, marks);
+                Stream.concat(
+                                typesInSignatures(type).filter(name -> !unreached.contains(name)),
+                                nestedTypes(type, classes))
                         .filter(classes::containsKey)
                         .map(classes::get)
                         .forEach(pending::add);
@@ -105,6 +110,19 @@ final class ApiSignatures {
         type.compact();
     }
 
+    /**
+     * Returns the types that the internal members name, as the constructors of a record do too. An abstract member stays, because it
+     * would otherwise count as a new method that users must implement.
+     */
+    private static Set<String> removeInternalMembers(ClassFile type, ApiMarks marks) {
+        List<MethodInfo> internal = type.getMethods().stream()
+                .filter(method -> marks.isInternal(type.getName(), method.getName()))
+                .toList();
+        type.getMethods()
+                .removeIf(method -> internal.contains(method) && (method.getAccessFlags() & AccessFlag.ABSTRACT) == 0);
+        return internal.stream().flatMap(ApiSignatures::typesInSignature).collect(Collectors.toSet());
+    }
+
     private static Stream<String> typesInSignatures(ClassFile type) {
         List<String> names = new ArrayList<>(Arrays.asList(type.getInterfaces()));
         names.add(type.getSuperclass());
@@ -112,16 +130,20 @@ final class ApiSignatures {
         type.getFields().forEach(field -> signatures
                 .append(field.getDescriptor())
                 .append(generic(field.getAttribute(SignatureAttribute.tag))));
-        for (MethodInfo method : type.getMethods()) {
-            signatures.append(method.getDescriptor()).append(generic(method.getAttribute(SignatureAttribute.tag)));
-            if (method.getExceptionsAttribute() != null) {
-                names.addAll(Arrays.asList(method.getExceptionsAttribute().getExceptions()));
-            }
-        }
-        OWN_TYPE.matcher(signatures)
-                .results()
-                .forEach(match -> names.add(match.group(1).replace('/', '.')));
-        return names.stream();
+        ownTypes(signatures).forEach(names::add);
+        return Stream.concat(names.stream(), type.getMethods().stream().flatMap(ApiSignatures::typesInSignature));
+    }
+
+    private static Stream<String> typesInSignature(MethodInfo method) {
+        return Stream.concat(
+                ownTypes(method.getDescriptor() + generic(method.getAttribute(SignatureAttribute.tag))),
+                Stream.ofNullable(method.getExceptionsAttribute())
+                        .flatMap(thrown -> Stream.of(thrown.getExceptions())));
+    }
+
+    private static Stream<String> ownTypes(CharSequence signatures) {
+        return OWN_TYPE.matcher(signatures).results().map(match -> match.group(1)
+                .replace('/', '.'));
     }
 
     private static String generic(AttributeInfo attribute) {

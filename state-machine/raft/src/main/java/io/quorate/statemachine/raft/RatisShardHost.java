@@ -113,7 +113,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
                 exchange);
     }
 
-    /** The host that this facade wraps, for the node's own operations; not stable. */
+    /** The host that this facade wraps, for the node's own operations. API: internal. */
     public ShardHost shards() {
         return host;
     }
@@ -130,7 +130,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
 
     /**
      * Promises, durably, that this replica does nothing with an entry until {@link #settleEntry}. Answers with the entry at which it
-     * is parked by its application, if it is.
+     * is parked by its application, if it is. API: internal.
      *
      * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here, or that cannot be excluded, or the shard is not served here
      */
@@ -142,12 +142,12 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         return new ParkedEntry(entry.lsn(), entry.index(), entry.checksum(), entry.held(), entry.cause());
     }
 
-    /** The entry at which a replica is parked by its application, or since it is held; looks, and promises nothing. */
+    /** The entry at which a replica is parked by its application, or since it is held; looks, and promises nothing. API: internal. */
     public Optional<ParkedEntry> parkedEntry(UUID group) {
         return host.parkedEntry(group).map(RatisShardHost::parked);
     }
 
-    /** What a replica was told about single entries; nothing if it is not served. */
+    /** What a replica was told about single entries; nothing if it is not served. API: internal. */
     public Collection<EntryMark> entryMarks(UUID group) {
         return host.entryMarks(group).stream()
                 .map(mark -> new EntryMark(
@@ -160,7 +160,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
 
     /**
      * Learns what was decided on an entry, durably, and goes on where the replica was parked at it. May be repeated; a node that
-     * does not serve the shard yet keeps it for when it does.
+     * does not serve the shard yet keeps it for when it does. API: internal.
      *
      * @throws io.quorate.statemachine.shard.apply.SkipRefusedException if the entry was applied here although it is to be skipped; the replica halts permanently
      */
@@ -196,7 +196,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
         host.preload(descriptor);
     }
 
-    /** The states that shards are to begin with. */
+    /** The states that shards are to begin with. API: internal. */
     public Preloads preloads() {
         return preloads;
     }

@@ -68,7 +68,7 @@ public interface HostedShard extends ReplicatedLog {
      */
     CompletableFuture<AppendOutcome> raiseVersions(LogVersions wanted, Duration timeout);
 
-    /** The shard as a primary or a standby of others. */
+    /** The shard as a primary or a standby of others. API: internal. */
     ShardShipping shipping();
 
     /** The shard's replication slots, as this replica knows them. */

@@ -26,8 +26,9 @@ import java.util.Optional;
  * @param metadataGeneration of the metadata from which {@code lowestGenerations} come
  * @param lowestGenerations that may serve, by shard
  * @param stale describes its stale replicas and rival nodes
- * @param setAside internal, like {@code metadata}
+ * @param setAside internal
  * @param accessProblem why its access file is not in force
+ * @param metadata internal
  * @param usage only in the brief form, and only from a node that a server runs
  * @param release of its build, such as {@code 0.4}; absent, like {@code commit}, from a node of release 0.3 or earlier
  * @param commit the hash of its sources, with {@code -dirty} if they were changed, or {@code unknown}

@@ -91,7 +91,7 @@ public final class RaftSync {
         this.failures = Objects.requireNonNull(failures, "failures");
     }
 
-    /** Refuses the snapshots that do not fit. */
+    /** Refuses the snapshots that do not fit. API: internal. */
     public void limitSnapshots(CopyRoom limit) {
         room = limit;
     }
@@ -207,14 +207,14 @@ public final class RaftSync {
         return group == null ? Optional.empty() : group;
     }
 
-    /** What this peer promised in a group that it left and is about to join again; to be called before {@link #register}. */
+    /** What this peer promised in a group that it left and is about to join again; to be called before {@link #register}. API: internal. */
     public void remember(RaftGroupId groupId, PeerMemory memory) {
         memories.put(groupId, memory);
     }
 
     /**
      * Takes charge of a group; what is on disk is made durable before it returns. To be called in {@code StateMachine.initialize},
-     * before the group answers anybody. A group that is registered again (removed and added) replaces the former.
+     * before the group answers anybody. A group that is registered again (removed and added) replaces the former. API: internal.
      *
      * @param install how an installed snapshot is made durable; empty if the state machine installs none through Ratis
      * @throws SyncFailedException if it cannot be made durable
