@@ -96,6 +96,11 @@ class ReleaseUpgradeTest {
         upgradeAndGoBack("3566c99a");
     }
 
+    @Test
+    void anUpgradeFromRelease06CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
+        upgradeAndGoBack("be04a62b");
+    }
+
     private void upgradeAndGoBack(String commit) throws Exception {
         levelNine = Optional.of(new LevelNineExchange(servers, directory));
         goesBack = true;

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes a cluster back to release 0.5 after this build has flushed and compacted its tables. The cluster has one node, so that no other
+ * Takes a cluster back to a release after this build has flushed and compacted its tables. The cluster has one node, so that no other
  * replica can make up for a table that the release cannot read.
  */
 @Tag("release")
@@ -58,7 +58,16 @@ class TableDowngradeTest {
 
     @Test
     void release05ServesTheTablesOfThisBuild() throws Exception {
-        Build release = Build.release("3566c99a", directory);
+        goBackTo("3566c99a");
+    }
+
+    @Test
+    void release06ServesTheTablesOfThisBuild() throws Exception {
+        goBackTo("be04a62b");
+    }
+
+    private void goBackTo(String commit) throws Exception {
+        Build release = Build.release(commit, directory);
         start(release);
         run("init --voters 1");
         for (String engine : ENGINES) {
