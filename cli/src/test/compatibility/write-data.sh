@@ -4,7 +4,7 @@
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 #
 # A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
-# level 10, and any other the formats that release 0.5 added.
+# level 10, 3566c99a the formats that release 0.5 added, and any other those of release 0.6.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -22,7 +22,8 @@ set -- WriteData EngineData OperationsData LevelNineData UnfinishedWork Tally
 case $name in
     *-base | a46c7165) main=WriteData applications=Tally ;;
     70b7030e) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
-    *) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
+    3566c99a) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
+    *) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
 esac
 for class; do
     shift

@@ -54,11 +54,15 @@ class StoredDataTest {
     /** The data of release 0.5. {@link ReleasedLogsTest} reads a part of it in the smoke set. */
     private static final Path PROTECTION = Baselines.DIRECTORY.resolve("3566c99a/data.zip");
 
+    /** The data of release 0.6. */
+    private static final Path RELEASE_SIX = Baselines.DIRECTORY.resolve("be04a62b/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
                 .filter(zip -> !isBase(zip)
-                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION).contains(zip))
+                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION, RELEASE_SIX)
+                                .contains(zip))
                 .toList();
     }
 
@@ -95,6 +99,12 @@ class StoredDataTest {
     @Tag("release")
     void theDeclarationsNotesAndPinsOfRelease05KeepTheirMeaning() throws IOException {
         runChecks(PROTECTION);
+    }
+
+    @Test
+    @Tag("release")
+    void theOutboxArchivesAndLineageOfRelease06KeepTheirMeaning() throws IOException {
+        runChecks(RELEASE_SIX);
     }
 
     private static void runChecks(Path zip) throws IOException {

@@ -3,12 +3,18 @@ package io.quorate.cli.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.cli.logging.OutputQueue.Line;
 import io.quorate.cli.logging.OutputQueue.Loss;
 import io.quorate.cli.logging.OutputQueue.State;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 class OutputQueueTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -97,6 +104,28 @@ class OutputQueueTest {
         new UnwrittenAudit(directory, List.of(stalled)).replay();
         assertThat(directory.resolve(UnwrittenAudit.FILE)).exists();
         new UnwrittenAudit(directory, List.of()).replay();
+        assertThat(directory).isEmptyDirectory();
+    }
+
+    @Test
+    void theUnwrittenAuditRecordsOfRelease06AreLogged(@TempDir Path directory) throws IOException {
+        Files.writeString(directory.resolve("unwritten-audit.log"), "audit 1\naudit 2\n");
+        Logger audit = (Logger) LoggerFactory.getLogger(LogSetup.AUDIT);
+        Level level = audit.getLevel();
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        audit.addAppender(logged);
+        audit.setLevel(Level.INFO);
+        try {
+            new UnwrittenAudit(directory, List.of()).replay();
+        } finally {
+            audit.setLevel(level);
+            audit.detachAppender(logged);
+        }
+
+        assertThat(logged.list)
+                .extracting(ILoggingEvent::getFormattedMessage)
+                .containsSubsequence("before the last stop: audit 1", "before the last stop: audit 2");
         assertThat(directory).isEmptyDirectory();
     }
 

@@ -107,11 +107,13 @@ class FatalEntriesTest {
     void theFileStaysAsItWasWrittenAndAnUnknownOneIsIgnored() throws IOException {
         replayUpTo(61);
         replayUpTo(61);
-        Path file = live.resolve(FatalEntries.FILE_NAME);
+        Path file = live.resolve("APPLYING");
         byte[] bytes = Files.readAllBytes(file);
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo("0000000000000001" + "0000000010000000" + "0000000000000006" + "000000000000003d"
                         + "0000000000000006" + "0000000000000000" + "0000000000000001");
+
+        assertHaltsAt(61);
 
         bytes[7] = 2;
         Files.write(file, bytes);

@@ -52,11 +52,11 @@ class HaltMarkerTest {
     @Test
     void theFileOfTheBoundStaysAsItWasWrittenAndADamagedOneIsIgnored() throws IOException {
         run(-1, 9);
-        Path file = live.resolve(LastApplied.FILE_NAME);
+        Path file = live.resolve("APPLIED");
         byte[] bytes = Files.readAllBytes(file);
         assertThat(HexFormat.of().formatHex(bytes))
-                .hasSize(64)
-                .startsWith("514c4131" + "0000000000000001" + "0000000000000002" + "0000000000000009");
+                .isEqualTo("514c4131" + "0000000000000001" + "0000000000000002" + "0000000000000009" + "b797f517");
+        assertThat(restart(20).appliedBefore()).isEqualTo(9);
 
         bytes[27] = 8;
         Files.write(file, bytes);
