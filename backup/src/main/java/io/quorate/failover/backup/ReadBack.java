@@ -2,6 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.archive.ArchiveDamagedException;
+import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
@@ -23,9 +24,6 @@ import java.util.zip.CRC32C;
  * is read once for all of them. An instance remembers where it stopped; the next leader continues from the notes. Not thread-safe.
  */
 final class ReadBack {
-    /** The rate that the caller keeps to. */
-    static final long BYTES_PER_SECOND = 16 << 20;
-
     /** An object is not read again before all could have been read this many times. */
     private static final int SPARE_TIME = 8;
     /** Bounds the requests as well as the bytes. */
@@ -54,6 +52,15 @@ final class ReadBack {
         }
     }
 
+    /** Returns the rate that the caller keeps to, given the backups that it saw last. */
+    static BackgroundRead rateFor(List<KeptBackup> backups) {
+        boolean allRead = !backups.isEmpty()
+                && backups.stream()
+                        .allMatch(backup ->
+                                backup.verified().isPresent() || backup.damage().isPresent());
+        return allRead ? BackgroundRead.OLD_BACKUP : BackgroundRead.NEW_BACKUP;
+    }
+
     /**
      * Reads the backups that were never read, the newest first, and then those with a piece that was last read an interval ago.
      *
@@ -67,7 +74,7 @@ final class ReadBack {
         learnFrom(backups, nowMillis);
         budgetBytes = bytes;
         long sizeBytes = backups.isEmpty() ? 0 : backups.get(0).info().sizeBytes();
-        long spanMillis = Math.max(intervalMillis, SPARE_TIME * sizeBytes / (BYTES_PER_SECOND / 1000));
+        long spanMillis = Math.max(intervalMillis, SPARE_TIME * BackgroundRead.OLD_BACKUP.pauseMillis(sizeBytes, false));
         LongPredicate isRecent = millis -> millis > 0 && Math.abs(nowMillis - millis) < spanMillis;
         // Only the newest backup goes before all others, so that new ones cannot keep an old one from its turn.
         backups.subList(Math.min(1, backups.size()), backups.size()).sort(Comparator.comparingLong(ReadBack::sinceOf));

@@ -9,6 +9,7 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
+import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
 import java.time.Duration;
@@ -204,7 +205,9 @@ final class ScheduleLoop {
 
     private void start(Duty present, ScheduleState state) {
         long nowNanos = System.nanoTime();
-        long readBytes = ReadBack.BYTES_PER_SECOND
+        boolean backsUp = state.schedule().orElseThrow().isDue(System.currentTimeMillis());
+        BackgroundRead rate = backsUp ? BackgroundRead.NEW_BACKUP : ReadBack.rateFor(backups);
+        long readBytes = rate.bytesPerSecond(node.threads().cpu().isBusy())
                 * Math.min(READ_BURST.toMillis(), (nowNanos - readSinceNanos) / 1_000_000)
                 / 1000;
         readSinceNanos = nowNanos;
@@ -216,12 +219,7 @@ final class ScheduleLoop {
                 outcome.complete(crashed());
             }
         });
-        Job job = new Job(
-                present,
-                thread,
-                outcome,
-                nowNanos,
-                state.schedule().orElseThrow().isDue(System.currentTimeMillis()));
+        Job job = new Job(present, thread, outcome, nowNanos, backsUp);
         checkDueNanos = nowNanos + periods.backupCheck().toNanos();
         outcome.thenAccept(done -> checkDueNanos = nextCheckNanos(job, done));
         thread.start();

@@ -1,9 +1,9 @@
 package io.quorate.wal.archive;
 
+import io.quorate.wal.engine.BackgroundRead;
+
 /** Lets one of a node's archives be read back at a time, at the rate at which backups are. Thread-safe. */
 public final class ReadAllowance {
-    static final long BYTES_PER_SECOND = 16 << 20;
-
     /** A reader whose storage hangs holds up the others for no longer than this. */
     private static final long LEASE_MILLIS = 30_000;
 
@@ -20,6 +20,6 @@ public final class ReadAllowance {
     }
 
     synchronized void release(long readBytes) {
-        busyMillis = readBytes * 1000 / BYTES_PER_SECOND;
+        busyMillis = BackgroundRead.ARCHIVE.pauseMillis(readBytes, false);
     }
 }

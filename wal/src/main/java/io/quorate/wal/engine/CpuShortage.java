@@ -54,6 +54,11 @@ public final class CpuShortage {
         return (int) Math.max(1, Math.min(MAX_SLOWDOWN, delayMillis / TOLERATED_MILLIS));
     }
 
+    /** Returns true if threads queue for the processors at all, so that work in the background takes time from requests. */
+    public boolean isBusy() {
+        return delayMillis > 0;
+    }
+
     /** Returns true if the node is so short of CPU that ordinary timeouts would expire without a failure. */
     public boolean isShort() {
         return slowdown() > 1;

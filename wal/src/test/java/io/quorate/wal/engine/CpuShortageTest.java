@@ -22,6 +22,19 @@ class CpuShortageTest {
     }
 
     @Test
+    void aNodeIsBusyLongBeforeItIsShortAndOnlyWhileItsThreadsWait() {
+        record(2, 60_000);
+        assertThat(cpu.isBusy()).isFalse();
+
+        record(16, 1);
+        assertThat(cpu.isBusy()).isTrue();
+        assertThat(cpu.isShort()).isFalse();
+
+        record(14, 0);
+        assertThat(cpu.isBusy()).isFalse();
+    }
+
+    @Test
     void twoPausesAreNoShortage() {
         record(2, 60_000);
 

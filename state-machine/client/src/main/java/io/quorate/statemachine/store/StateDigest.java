@@ -1,10 +1,6 @@
 package io.quorate.statemachine.store;
 
 import io.quorate.wal.log.Bytes;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -23,24 +19,13 @@ public record StateDigest(Position position, String sha256, long keys) {
 
     /** The same of another keyspace. */
     public static StateDigest of(StateSnapshot snapshot, Keyspace keyspace) {
-        MessageDigest digest;
-        try {
-            digest = MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("this JVM has no SHA-256", e);
-        }
+        RowDigest digest = new RowDigest();
         long[] keys = {0};
         snapshot.uncachedView(keyspace).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> {
-            add(digest, key);
-            add(digest, value);
+            digest.add(key, value);
             keys[0]++;
             return true;
         });
-        return new StateDigest(snapshot.position(), HexFormat.of().formatHex(digest.digest()), keys[0]);
-    }
-
-    private static void add(MessageDigest digest, Bytes bytes) {
-        digest.update(ByteBuffer.allocate(4).putInt(0, bytes.length()));
-        digest.update(bytes.buffer());
+        return new StateDigest(snapshot.position(), digest.finish(), keys[0]);
     }
 }

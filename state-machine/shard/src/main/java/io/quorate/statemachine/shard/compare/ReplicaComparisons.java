@@ -17,6 +17,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ThreadOwner;
@@ -62,8 +63,8 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private static final int TICKS_PER_ROUND = 2;
     private static final int TICKS_PER_SEARCH = 10;
 
-    /** A background comparison holds its snapshots while the replicas read this much. */
-    private static final long RANGE_BYTES = 64 << 20;
+    /** A background comparison holds its snapshots while the replicas read a range, which takes this long at the coordinator's rate. */
+    private static final long RANGE_SECONDS = 16;
 
     /** Stops a replica durably, and keeps its data. */
     public interface SetAside {
@@ -123,7 +124,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         this.verifiers = pool("verify", VERIFY_THREADS);
         this.scheduled = pool("compare-states", 1);
         this.logs = new LogExchange(calls, loop);
-        this.scans = new StateScans(host, replicas, pool("verify-scan", VERIFY_THREADS), pool("compare-scan", 1));
+        this.scans = new StateScans(host, replicas, pool("verify-scan", VERIFY_THREADS), pool("compare-scan", 1), threads.cpu());
         transport.serve(this);
     }
 
@@ -300,7 +301,8 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
 
     /** Returns true if another range of the shard is due. */
     private boolean compareRange(ComparedReplica replica, LogStatus status) {
-        StateComparison comparison = StateComparison.ofNextRange(calls, replica, RANGE_BYTES, closed);
+        long rangeBytes = RANGE_SECONDS * BackgroundRead.COMPARISON.bytesPerSecond(threads.cpu().isBusy());
+        StateComparison comparison = StateComparison.ofNextRange(calls, replica, rangeBytes, closed);
         ShardVerification found = run(comparison);
         replica.schedule.finished(
                 System.nanoTime(),

@@ -3,14 +3,12 @@ package io.quorate.statemachine.shard.compare;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.RowDigest;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.engine.BackgroundRead;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.Bytes;
-import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -18,9 +16,6 @@ import java.util.function.LongConsumer;
 
 /** Reads one pinned state of a replica, or a range of its keys, into a digest. Thread-safe. */
 final class StateScan {
-    /** The budget of a node's background scans, which run one at a time. */
-    private static final long THROTTLED_BYTES_PER_SECOND = 4 << 20;
-
     private static final long THROTTLED_SLICE_BYTES = 1 << 20;
     private static final long FAST_SLICE_BYTES = 64 << 20;
 
@@ -78,12 +73,13 @@ final class StateScan {
         range = Optional.of(keys);
     }
 
-    void run(boolean throttled) {
+    /** @param throttled true for a background scan, of which a node runs one at a time */
+    void run(boolean throttled, CpuShortage cpu) {
         KeyRange keys = range.orElseGet(KeyRange::whole);
         LongConsumer pause = costBytes -> {
             readBytes = keys.readBytes();
             if (throttled) {
-                LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(costBytes) / THROTTLED_BYTES_PER_SECOND);
+                LockSupport.parkNanos(BackgroundRead.COMPARISON.pauseNanos(costBytes, cpu.isBusy()));
             }
         };
         pin.useSlicesOf(throttled ? THROTTLED_SLICE_BYTES : FAST_SLICE_BYTES);
@@ -94,26 +90,23 @@ final class StateScan {
                                     .get()
                                     .digest(CheckpointedStore.viewOf(pin, pause), keys.from(), keys::add)
                             : digestKeys(keys, pause));
-        } catch (RuntimeException | NoSuchAlgorithmException e) {
+        } catch (RuntimeException e) {
             failure = Optional.of("its state cannot be read: " + e.getMessage());
         }
     }
 
-    private MultiMasterGroup.Fingerprint digestKeys(KeyRange keys, LongConsumer pause) throws NoSuchAlgorithmException {
+    private MultiMasterGroup.Fingerprint digestKeys(KeyRange keys, LongConsumer pause) {
         long lsn = pin.position().orElse(Position.START).lsn().value();
-        MessageDigest sha = MessageDigest.getInstance("SHA-256");
+        RowDigest sha = new RowDigest();
         pin.scan(
                 keys.from(),
                 Optional.empty(),
                 (key, value) -> {
-                    for (Bytes part : List.of(key, value)) {
-                        sha.update(ByteBuffer.allocate(Integer.BYTES).putInt(0, part.length()));
-                        sha.update(part.buffer());
-                    }
+                    sha.add(key, value);
                     return keys.add(key, value);
                 },
                 pause);
-        return new MultiMasterGroup.Fingerprint(lsn, HexFormat.of().formatHex(sha.digest()), keys.rows());
+        return new MultiMasterGroup.Fingerprint(lsn, sha.finish(), keys.rows());
     }
 
     void close() {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.ReplicaProblem;
@@ -29,13 +30,15 @@ final class StateScans {
     private final Map<UUID, ComparedReplica> replicas;
     private final Executor fast;
     private final Executor slow;
+    private final CpuShortage cpu;
     private final Map<UUID, StateScan> scans = new HashMap<>();
 
-    StateScans(ReplicaComparisons.Host host, Map<UUID, ComparedReplica> replicas, Executor fast, Executor slow) {
+    StateScans(ReplicaComparisons.Host host, Map<UUID, ComparedReplica> replicas, Executor fast, Executor slow, CpuShortage cpu) {
         this.host = host;
         this.replicas = replicas;
         this.fast = fast;
         this.slow = slow;
+        this.cpu = cpu;
     }
 
     Bytes answer(CompareCalls.Request request) {
@@ -60,7 +63,7 @@ final class StateScans {
 
     private void start(StateScan scan, boolean throttled) {
         Executor shared = throttled ? slow : fast;
-        (scan.replica.pins.keepsOwnState() ? scan.replica.ownScans : shared).execute(() -> scan.run(throttled));
+        (scan.replica.pins.keepsOwnState() ? scan.replica.ownScans : shared).execute(() -> scan.run(throttled, cpu));
     }
 
     private ScanState step(CompareCalls.Kind kind, UUID group, UUID id, Decoder in) {

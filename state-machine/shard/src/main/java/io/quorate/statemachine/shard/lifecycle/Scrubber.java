@@ -5,6 +5,7 @@ import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
@@ -40,8 +41,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Scrubber {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
-    private static final long DEFERRED_BYTES_PER_SECOND = 64 << 20;
-    private static final long SCRUB_BYTES_PER_SECOND = 8 << 20;
 
     /** A small file costs a seek, so it counts as this much. */
     private static final long MIN_FILE_BYTES = 64 << 10;
@@ -214,7 +213,7 @@ final class Scrubber {
     }
 
     static long restNanosAfterStart(long checkpointBytes) {
-        return restNanos(TimeUnit.MILLISECONDS.toNanos(checkpointBytes * 1000 / SCRUB_BYTES_PER_SECOND));
+        return restNanos(BackgroundRead.SCRUB.pauseNanos(checkpointBytes, false));
     }
 
     private static long restNanos(long workNanos) {
@@ -374,12 +373,17 @@ final class Scrubber {
 
         /** Links and the fallback of an unread replica hold space, so a full disk lifts the pace while there are any. */
         private void pace(long bytes) {
+            boolean busy = host.executors().threads().cpu().isBusy();
             if (kind == Kind.OPERATOR || host.disk().isFull() && (kind == Kind.DEFERRED || Files.exists(readerLinks))) {
                 pause(0);
             } else if (kind == Kind.DEFERRED) {
-                pause(awaited.isEmpty() ? bytes * 1000 / DEFERRED_BYTES_PER_SECOND : 0);
+                pause(awaited.isEmpty() ? BackgroundRead.CHECK_AFTER_START.pauseMillis(bytes, busy) : 0);
             } else {
-                pause(Math.max(bytes, MIN_FILE_BYTES) * 1000 / SCRUB_BYTES_PER_SECOND);
+                long costBytes = Math.max(bytes, MIN_FILE_BYTES);
+                pause(BackgroundRead.SCRUB.pauseMillis(costBytes, busy));
+                // The time that a busy node adds must not also lengthen the rest after the pass.
+                periodicSinceNanos += BackgroundRead.SCRUB.pauseNanos(costBytes, busy)
+                        - BackgroundRead.SCRUB.pauseNanos(costBytes, false);
             }
         }
     }

@@ -31,6 +31,7 @@ import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogStatus;
@@ -113,7 +114,7 @@ class StateComparisonTest {
             StatePins pins = new StatePins();
             pins.opened(store);
             replica = new ComparedReplica(hosted, new ReplicaHealth(), pins, Optional.empty(), host, Periods.REAL);
-            scans = new StateScans(host, Map.of(shard.groupId(), replica), this::execute, this::execute);
+            scans = new StateScans(host, Map.of(shard.groupId(), replica), this::execute, this::execute, new CpuShortage());
         }
 
         private void execute(Runnable work) {
