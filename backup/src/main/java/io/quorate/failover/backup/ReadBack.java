@@ -74,7 +74,8 @@ final class ReadBack {
         learnFrom(backups, nowMillis);
         budgetBytes = bytes;
         long sizeBytes = backups.isEmpty() ? 0 : backups.get(0).info().sizeBytes();
-        long spanMillis = Math.max(intervalMillis, SPARE_TIME * BackgroundRead.OLD_BACKUP.pauseMillis(sizeBytes, false));
+        long spanMillis =
+                Math.max(intervalMillis, SPARE_TIME * BackgroundRead.OLD_BACKUP.pauseMillis(sizeBytes, false));
         LongPredicate isRecent = millis -> millis > 0 && Math.abs(nowMillis - millis) < spanMillis;
         // Only the newest backup goes before all others, so that new ones cannot keep an old one from its turn.
         backups.subList(Math.min(1, backups.size()), backups.size()).sort(Comparator.comparingLong(ReadBack::sinceOf));

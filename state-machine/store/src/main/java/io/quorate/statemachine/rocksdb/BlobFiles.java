@@ -155,7 +155,9 @@ final class BlobFiles {
      */
     boolean wantReclaim(long rangeBytes, long minBytes) throws RocksDBException {
         return arePiledUp()
-                || sizeBytes() >= minBytes && areAThirdOfTheStore() && tableBytes() / MAX_REWRITTEN_PER_DELETED < rangeBytes;
+                || sizeBytes() >= minBytes
+                        && areAThirdOfTheStore()
+                        && tableBytes() / MAX_REWRITTEN_PER_DELETED < rangeBytes;
     }
 
     /** This happens to a store that an earlier release wrote, or that has shrunk. */

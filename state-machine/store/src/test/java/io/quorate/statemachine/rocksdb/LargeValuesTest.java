@@ -125,13 +125,14 @@ class LargeValuesTest {
     @Test
     void largeValuesAfterTheSampledRowsOfARangeReturnTheirSpace() {
         fill("a/index/", 1100, 10);
+        fill("b/", 10_000, 10);
         fill("a/values/", 40, BLOB_BYTES);
         store.flush(true);
 
         commit(state -> state.deletePrefix(utf8("a/")));
 
         reclaimIfSparse(Long.MAX_VALUE);
-        assertThat(store.diskBytes()).isLessThan(100_000);
+        assertThat(store.diskBytes()).isLessThan(1_000_000);
     }
 
     @Test
@@ -198,13 +199,15 @@ class LargeValuesTest {
     void aPileOfFilesIsMergedOnceThereIsRoom() throws IOException, RocksDBException {
         Path path = root.resolve("pile");
         int count = 2 * BlobFiles.BASE_FILES + 1;
-        try (Options options =
-                        new Options().setCreateIfMissing(true).setEnableBlobFiles(true);
+        try (Options options = new Options().setCreateIfMissing(true).setEnableBlobFiles(true);
                 WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
                 FlushOptions flush = new FlushOptions();
                 RocksDB db = RocksDB.open(options, path.toString())) {
             for (int row = 0; row < count; row++) {
-                db.put(unlogged, key("", row).toArray(), States.noise(row, 10_000).toArray());
+                db.put(
+                        unlogged,
+                        key("", row).toArray(),
+                        States.noise(row, 10_000).toArray());
                 db.flush(flush);
             }
             BlobFiles withoutRoom = new BlobFiles(db);

@@ -124,7 +124,8 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         this.verifiers = pool("verify", VERIFY_THREADS);
         this.scheduled = pool("compare-states", 1);
         this.logs = new LogExchange(calls, loop);
-        this.scans = new StateScans(host, replicas, pool("verify-scan", VERIFY_THREADS), pool("compare-scan", 1), threads.cpu());
+        this.scans = new StateScans(
+                host, replicas, pool("verify-scan", VERIFY_THREADS), pool("compare-scan", 1), threads.cpu());
         transport.serve(this);
     }
 
@@ -301,7 +302,8 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
 
     /** Returns true if another range of the shard is due. */
     private boolean compareRange(ComparedReplica replica, LogStatus status) {
-        long rangeBytes = RANGE_SECONDS * BackgroundRead.COMPARISON.bytesPerSecond(threads.cpu().isBusy());
+        long rangeBytes = RANGE_SECONDS
+                * BackgroundRead.COMPARISON.bytesPerSecond(threads.cpu().isBusy());
         StateComparison comparison = StateComparison.ofNextRange(calls, replica, rangeBytes, closed);
         ShardVerification found = run(comparison);
         replica.schedule.finished(

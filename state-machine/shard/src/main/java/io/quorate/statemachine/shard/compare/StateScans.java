@@ -33,7 +33,12 @@ final class StateScans {
     private final CpuShortage cpu;
     private final Map<UUID, StateScan> scans = new HashMap<>();
 
-    StateScans(ReplicaComparisons.Host host, Map<UUID, ComparedReplica> replicas, Executor fast, Executor slow, CpuShortage cpu) {
+    StateScans(
+            ReplicaComparisons.Host host,
+            Map<UUID, ComparedReplica> replicas,
+            Executor fast,
+            Executor slow,
+            CpuShortage cpu) {
         this.host = host;
         this.replicas = replicas;
         this.fast = fast;

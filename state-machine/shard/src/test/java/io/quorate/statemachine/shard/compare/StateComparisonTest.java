@@ -114,7 +114,8 @@ class StateComparisonTest {
             StatePins pins = new StatePins();
             pins.opened(store);
             replica = new ComparedReplica(hosted, new ReplicaHealth(), pins, Optional.empty(), host, Periods.REAL);
-            scans = new StateScans(host, Map.of(shard.groupId(), replica), this::execute, this::execute, new CpuShortage());
+            scans = new StateScans(
+                    host, Map.of(shard.groupId(), replica), this::execute, this::execute, new CpuShortage());
         }
 
         private void execute(Runnable work) {
