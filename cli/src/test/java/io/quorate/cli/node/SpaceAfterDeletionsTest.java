@@ -40,7 +40,7 @@ class SpaceAfterDeletionsTest {
                 }
                 nodes.run("snapshot take " + engine);
             }
-            await().ignoreExceptions().until(this::largestBlobBytes, bytes -> bytes >= ROWS * noise.length);
+            await().ignoreExceptions().until(this::largestStoreBytes, bytes -> bytes >= ROWS * noise.length);
 
             for (String engine : ENGINES) {
                 for (int row = 0; row < ROWS; row++) {
@@ -50,7 +50,7 @@ class SpaceAfterDeletionsTest {
 
             await().atMost(Duration.ofMinutes(1))
                     .ignoreExceptions()
-                    .until(this::largestBlobBytes, bytes -> bytes < ROWS * noise.length / 2);
+                    .until(this::largestStoreBytes, bytes -> bytes < ROWS * noise.length / 2);
             nodes.stop(1);
             nodes.start(1);
             for (String engine : ENGINES) {
@@ -60,11 +60,11 @@ class SpaceAfterDeletionsTest {
         }
     }
 
-    /** Returns the size of the large values in the store or checkpoint that has most. */
-    private long largestBlobBytes() throws IOException {
+    /** Returns the size of the largest store or checkpoint. A large value may lie in a blob file or in a table. */
+    private long largestStoreBytes() throws IOException {
         try (Stream<Path> files = Files.walk(directory)) {
             return files
-                    .filter(file -> file.toString().endsWith(".blob"))
+                    .filter(file -> file.toString().matches(".*\\.(blob|sst)"))
                     .collect(Collectors.groupingBy(Path::getParent, Collectors.summingLong(file -> file.toFile()
                             .length())))
                     .values()

@@ -25,6 +25,9 @@ final class DeadBytes {
 
     private static final int MAX_CHANGES_PER_SAMPLE = 4 * CHANGES_PER_STEP;
 
+    /** That rule begins at this estimate, so that chance does not decide whether a small store is compacted. */
+    private static final long EXACT_BYTES = 8 << 20;
+
     private final AtomicLong bytes = new AtomicLong();
     private final Sampler deletions = new Sampler();
     private final Sampler shortValues = new Sampler();
@@ -72,7 +75,7 @@ final class DeadBytes {
             int weight = length > SHORT_VALUE_BYTES ? 0 : sampler.nextWeight();
             if (weight > 0) {
                 long before = rowBytes.applyAsInt(key);
-                sampler.hasRead(before);
+                sampler.hasRead(bytes.get() < EXACT_BYTES ? 0 : before);
                 long after = value.isPresent() ? StoreDatabase.rowBytes(key.length(), length) : 0;
                 bytes.addAndGet(before > 2 * after ? weight * (before - after) : 0);
             }
