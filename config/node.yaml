@@ -94,6 +94,9 @@ http: 127.0.0.1:7101
 # With auto, only checks for damage bypass the page cache. With true, all of RocksDB's files do, and with false, nothing does.
 # directIo: auto
 
+# Most of the memory for reads caches rows. With false, all of it caches blocks; verify compares each cached row with RocksDB, and is slow.
+# rowCache: true
+
 # Appends are refused while less than this is free where the data directory lies, and the node is not ready.
 # diskReserve: 64MiB
 

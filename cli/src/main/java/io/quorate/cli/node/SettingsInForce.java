@@ -70,6 +70,7 @@ public final class SettingsInForce {
         put("backgroundThreads", budget.backgroundThreads());
         put("diskReserve", SizeText.format(config.diskReserveBytes()));
         put("directIo", config.store().directIo().map(Object::toString).orElse(StoreSettings.AUTO));
+        put("rowCache", config.store().rowCacheText());
         put("frames", config.frames());
         put("sendDelay", DurationText.format(config.sendDelay()));
         put("drain", DurationText.format(config.drain()));

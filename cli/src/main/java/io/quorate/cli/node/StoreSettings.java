@@ -4,20 +4,26 @@ import io.quorate.cli.setting.Keywords;
 import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.rocksdb.RowCaching;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The keys of a node's file that configure RocksDB. Each is empty for {@code auto}, which follows the machine.
+ * The keys of a node's file that configure RocksDB. A key is empty for {@code auto}, which follows the machine.
  *
  * @param memoryBytes the caches and write buffers of all shards together
  * @param backgroundThreads for the flushes and compactions of all shards
  * @param directIo as {@link io.quorate.statemachine.node.NodeBuilder#directIo}
+ * @param rowCache as {@link io.quorate.statemachine.node.NodeBuilder#rowCache}
  */
 public record StoreSettings(
-        Optional<Long> memoryBytes, Optional<Integer> backgroundThreads, Optional<Boolean> directIo) {
+        Optional<Long> memoryBytes,
+        Optional<Integer> backgroundThreads,
+        Optional<Boolean> directIo,
+        RowCaching rowCache) {
     static final String AUTO = "auto";
 
+    private static final String VERIFY = "verify";
     private static final long MIN_MEMORY_BYTES = 32L << 20;
     private static final long MAX_MEMORY_BYTES = 1L << 40;
     private static final int MIN_THREADS = 2;
@@ -27,7 +33,23 @@ public record StoreSettings(
         return new StoreSettings(
                 unlessAuto(root, "memory", SizeText.within(MIN_MEMORY_BYTES, MAX_MEMORY_BYTES)),
                 unlessAuto(root, "backgroundThreads", StoreSettings::threads),
-                unlessAuto(root, "directIo", Keywords::flag));
+                unlessAuto(root, "directIo", Keywords::flag),
+                root.optional("rowCache", StoreSettings::caching).orElse(RowCaching.ON));
+    }
+
+    private static RowCaching caching(String text) {
+        if (Keywords.normalize(text).equals(VERIFY)) {
+            return RowCaching.VERIFY;
+        }
+        try {
+            return Keywords.flag(text) ? RowCaching.ON : RowCaching.OFF;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("'" + text + "' is not true, false or " + VERIFY, e);
+        }
+    }
+
+    String rowCacheText() {
+        return rowCache == RowCaching.VERIFY ? VERIFY : String.valueOf(rowCache == RowCaching.ON);
     }
 
     static <T> Optional<T> unlessAuto(ConfigSection root, String key, Function<String, T> parser) {

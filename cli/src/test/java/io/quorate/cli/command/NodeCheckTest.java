@@ -59,6 +59,7 @@ class NodeCheckTest {
                         "log.level: warn",
                         "diskReserve: 64MiB",
                         "directIo: auto",
+                        "rowCache: true",
                         "s3.endpoint: https://s3.example.org")
                 .doesNotContain("secret");
         assertThat(check(NODE + "backupPlaces: ['s3://bucket/team@site']\n").out())

@@ -10,6 +10,7 @@ import io.quorate.cli.yaml.ConfigException;
 import io.quorate.cli.yaml.ConfigProblem;
 import io.quorate.server.metrics.MetricsLevel;
 import io.quorate.statemachine.raft.TransferLimits;
+import io.quorate.statemachine.rocksdb.RowCaching;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.membership.MembershipPreset;
 import java.nio.file.Files;
@@ -98,6 +99,7 @@ class ConfigFileTest {
                 sendDelay: 0ms
                 frames: false
                 directIo: false
+                rowCache: Verify
                 membership: wan
                 metrics: lean
                 promoteStandbysAfter: 90s
@@ -127,6 +129,7 @@ class ConfigFileTest {
         assertThat(config.sendDelay()).isZero();
         assertThat(config.frames()).isFalse();
         assertThat(config.store().directIo()).contains(false);
+        assertThat(config.store().rowCache()).isEqualTo(RowCaching.VERIFY);
         assertThat(config.membership()).isEqualTo(MembershipPreset.WAN);
         assertThat(config.metrics()).isEqualTo(MetricsLevel.LEAN);
         assertThat(config.promoteStandbysAfter()).contains(Duration.ofSeconds(90));

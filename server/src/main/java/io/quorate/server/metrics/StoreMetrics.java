@@ -67,9 +67,17 @@ final class StoreMetrics {
                         "quorate_store_cache_misses_total",
                         "Blocks that were read from the page cache or the disk.",
                         rocksDb.map(RocksDbStateStoreFactory::cacheMisses).orElse(0L)),
+                new CounterMetricFamily(
+                        "quorate_store_row_cache_hits_total",
+                        "Reads of a key that the row cache answered.",
+                        rocksDb.map(RocksDbStateStoreFactory::rowCacheHits).orElse(0L)),
+                new CounterMetricFamily(
+                        "quorate_store_row_cache_misses_total",
+                        "Reads of a key that the row cache left to RocksDB.",
+                        rocksDb.map(RocksDbStateStoreFactory::rowCacheMisses).orElse(0L)),
                 new GaugeMetricFamily(
                         "quorate_store_memory_bytes",
-                        "Memory in use for the block cache and the write buffers.",
+                        "Memory in use for the caches and the write buffers.",
                         rocksDb.map(RocksDbStateStoreFactory::usedBytes).orElse(0L)));
     }
 

@@ -44,8 +44,8 @@ final class ChaosCluster implements AutoCloseable {
     private static final Duration MOMENT = Duration.ofSeconds(5);
     private static final List<String> JVM = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
     /** Checkpoints often enough that restarts and peers left behind meet them, and the Raft log is purged. */
-    static final String SETTINGS =
-            "preset: " + System.getProperty("chaos.preset", "lan") + "\ncheckpoint:\n  interval: 15s\n";
+    static final String SETTINGS = "preset: " + System.getProperty("chaos.preset", "lan")
+            + "\ncheckpoint:\n  interval: 15s\n" + RowCacheCheck.SETTING;
 
     private final NodeProcesses nodes;
     private final ClusterAdmin admin;
@@ -234,5 +234,6 @@ final class ChaosCluster implements AutoCloseable {
         } finally {
             nodes.close();
         }
+        RowCacheCheck.assertNoDifference(nodes, NODES);
     }
 }

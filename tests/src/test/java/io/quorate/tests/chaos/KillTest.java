@@ -104,7 +104,7 @@ class KillTest {
                         ProcessCluster.open(directory, false),
                         NODES,
                         List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"),
-                        ChaosTls.settings());
+                        ChaosTls.settings() + RowCacheCheck.SETTING);
                 ClusterAdmin admin = new ClusterAdmin(nodes.addresses(NODES), ChaosTls.FILES, PATIENCE, line -> {})) {
             nodes.launchAll(NODES);
             admin.init(NODES);
@@ -124,6 +124,7 @@ class KillTest {
                     awaitAllEqual(admin);
                 }
                 verify(admin, nodes, entries.subList(0, feed.sent()), feed);
+                RowCacheCheck.assertNoDifference(nodes, NODES);
             }
         }
     }

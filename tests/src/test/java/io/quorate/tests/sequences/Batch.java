@@ -1,5 +1,10 @@
 package io.quorate.tests.sequences;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.quorate.tests.simulation.RuleViolation;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Runs sequences side by side, since each mostly waits, and then shrinks and reports those that failed. */
 final class Batch {
@@ -20,7 +26,7 @@ final class Batch {
 
     /** @throws AssertionError with the shrunk steps and the replay command of each sequence that failed */
     static List<Sequence.Result> run(Stream<Supplier<Sequence.Result>> sequences) {
-        List<Sequence.Result> results = inParallel(sequences.map(sequence -> () -> print(sequence.get())));
+        List<Sequence.Result> results = runCheckingTheRowCache(sequences);
         List<Sequence.Result> failed =
                 results.stream().filter(result -> result.failure().isPresent()).toList();
         if (failed.isEmpty()) {
@@ -31,6 +37,21 @@ final class Batch {
         throw new AssertionError(
                 failed.size() + " of " + results.size() + " sequences failed\n" + String.join("\n", reports),
                 failed.get(0).failure().get());
+    }
+
+    /** A cached row that differs from RocksDB halts its replica, but a later step of the sequence may restart it. */
+    private static List<Sequence.Result> runCheckingTheRowCache(Stream<Supplier<Sequence.Result>> sequences) {
+        Logger reads = (Logger) LoggerFactory.getLogger("io.quorate.statemachine.rocksdb.PointReads");
+        ListAppender<ILoggingEvent> differences = new ListAppender<>();
+        differences.start();
+        reads.addAppender(differences);
+        try {
+            List<Sequence.Result> results = inParallel(sequences.map(sequence -> () -> print(sequence.get())));
+            assertThat(differences.list).isEmpty();
+            return results;
+        } finally {
+            reads.detachAppender(differences);
+        }
     }
 
     static <T> List<T> inParallel(Stream<Supplier<T>> tasks) {

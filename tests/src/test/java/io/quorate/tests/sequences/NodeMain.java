@@ -10,6 +10,7 @@ import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
+import io.quorate.statemachine.rocksdb.RowCaching;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -47,6 +48,7 @@ public final class NodeMain {
         NodeBuilder node = QuorateNode.builder(name, address, directory)
                 .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new)))
                 .memory(RocksDbMemory.local())
+                .rowCache(RowCaching.VERIFY)
                 .raft(RatisSettings.manyShards().withElectionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1400)));
         bootstrap.ifPresent(plan -> {
             node.bootstrap(plan.peers());

@@ -11,6 +11,7 @@ import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
+import io.quorate.statemachine.rocksdb.RowCaching;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.store.StateStoreFactory;
@@ -50,6 +51,7 @@ public final class NodeBuilder {
     private List<String> seeds = List.of();
     private Optional<RocksDbMemory> memory = Optional.empty();
     private Optional<Boolean> directIo = Optional.empty();
+    private RowCaching rowCache = RowCaching.ON;
     private Optional<StateStoreFactory> stores = Optional.empty();
     private RatisSettings raft = RatisSettings.lan();
     private Duration checkpointInterval = NodeConfig.DEFAULT_CHECKPOINT_INTERVAL;
@@ -192,6 +194,12 @@ public final class NodeBuilder {
         return this;
     }
 
+    /** Chooses whether a part of the {@link #memory} caches rows; the default is {@link RowCaching#ON}. It has no effect with {@link #stores}. */
+    public NodeBuilder rowCache(RowCaching caching) {
+        this.rowCache = Objects.requireNonNull(caching, "caching");
+        return this;
+    }
+
     /** Uses the caller's storage engine, which the caller closes after the node. By default the node opens and closes RocksDB. */
     public NodeBuilder stores(StateStoreFactory factory) {
         this.stores = Optional.of(factory);
@@ -301,8 +309,8 @@ public final class NodeBuilder {
         }
         RocksDbMemory budget = memory.orElseGet(RocksDbMemory::forMachine);
         RocksDbStateStoreFactory rocksDb = directIo.isPresent()
-                ? new RocksDbStateStoreFactory(budget, directIo.get())
-                : new RocksDbStateStoreFactory(budget);
+                ? new RocksDbStateStoreFactory(budget, directIo.get(), rowCache)
+                : new RocksDbStateStoreFactory(budget, rowCache);
         try {
             return start(rocksDb, rocksDb::close);
         } catch (Exception | Error e) {

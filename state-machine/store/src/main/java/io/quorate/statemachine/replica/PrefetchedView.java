@@ -21,10 +21,19 @@ final class PrefetchedView implements StateView {
     private static final long MAX_KEY_BYTES = 1 << 20;
 
     private final StateView stored;
+    private final boolean readsByKey;
     private Map<Bytes, Bytes> fetched = Map.of();
 
-    PrefetchedView(StateView stored) {
+    /** @param readsByKey as {@link #readsByKey} */
+    PrefetchedView(StateView stored, boolean readsByKey) {
+        this.readsByKey = readsByKey;
         this.stored = stored;
+    }
+
+    /** Returns true if the application says that it reads rows by key. {@code kv} has hints whatever its users do, so they say nothing. */
+    static boolean readsByKey(Application application) {
+        return NamedKeys.overrides(application, "keysToRead", Bytes.class)
+                && !KvOwnership.appliesTo(application.name());
     }
 
     /** Replaces the fetched values by those that the application names for these records. */
@@ -35,7 +44,12 @@ final class PrefetchedView implements StateView {
                 break;
             }
         }
-        fetched = keys.distinct.size() > 1 ? fetch.apply(List.copyOf(keys.distinct)) : Map.of();
+        if (keys.distinct.size() > 1) {
+            fetched = fetch.apply(List.copyOf(keys.distinct));
+        } else {
+            // An empty fetch lets the store cache the rows that are written before the first read.
+            fetched = readsByKey ? fetch.apply(List.of()) : Map.of();
+        }
     }
 
     private static final class Keys {

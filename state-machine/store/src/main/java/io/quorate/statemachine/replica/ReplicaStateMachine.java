@@ -57,6 +57,7 @@ public final class ReplicaStateMachine {
 
     private final StateStore store;
     private final Application application;
+    private final boolean readsByKey;
     private final SessionLimits limits;
     private final LogBeginning beginning;
     private final EntryVerdicts verdicts;
@@ -117,6 +118,7 @@ public final class ReplicaStateMachine {
         this.journal = journal;
         this.store = store;
         this.application = application;
+        this.readsByKey = PrefetchedView.readsByKey(application);
         this.limits = limits;
         this.beginning = beginning;
         load();
@@ -151,7 +153,7 @@ public final class ReplicaStateMachine {
         journaled.clear();
         bounded = new BoundedBatch(store);
         batch = bounded.changes();
-        stored = new PrefetchedView(store.view(Keyspace.USER));
+        stored = new PrefetchedView(store.view(Keyspace.USER), readsByKey);
         transaction = BatchTransaction.exclusive(
                 stored, batch, Keyspace.USER, () -> system.versions().current().applyVersion());
         timers.begin(batch);

@@ -1,6 +1,11 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.EnumSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -8,7 +13,9 @@ import org.rocksdb.Filter;
 import org.rocksdb.HistogramType;
 import org.rocksdb.IndexType;
 import org.rocksdb.LRUCache;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
 import org.rocksdb.Statistics;
 import org.rocksdb.TickerType;
 
@@ -29,6 +36,18 @@ final class BlockCache implements AutoCloseable {
 
     private static final int MAX_PARTS = 64;
 
+    /** The index of a table takes at least this part of its bytes. */
+    private static final int MAX_BYTES_PER_INDEX_BYTE = 512;
+
+    /** Measures the filters and indexes of a store. */
+    interface Metadata {
+        long sizeBytes() throws RocksDBException;
+    }
+
+    private final long metadataBudgetBytes;
+    /** The filters and indexes of each store that is read and written. An idle store keeps its entry, because its tables stay. */
+    private final Map<Path, Long> metadataBytes = new ConcurrentHashMap<>();
+
     private final Cache blocks;
     private final Filter bloom = new BloomFilter(BLOOM_BITS_PER_KEY);
     /** Keeps only counters, because histograms would read the clock for each key. */
@@ -36,6 +55,7 @@ final class BlockCache implements AutoCloseable {
             new Statistics(EnumSet.complementOf(EnumSet.of(HistogramType.HISTOGRAM_ENUM_MAX)));
 
     BlockCache(long bytes) {
+        this.metadataBudgetBytes = bytes / 2;
         long parts = Long.highestOneBit(Math.max(1, Math.min(MAX_PARTS, bytes / MIN_PART_BYTES)));
         this.blocks = new LRUCache(bytes, Long.numberOfTrailingZeros(parts), false, PRIORITY_SHARE);
     }
@@ -54,6 +74,29 @@ final class BlockCache implements AutoCloseable {
                         .setCacheIndexAndFilterBlocksWithHighPriority(true)
                         .setPinTopLevelIndexAndFilter(true)
                         .setPinL0FilterAndIndexBlocksInCache(true));
+    }
+
+    /** Notes the size of a store's filters and indexes, and returns true if those of all stores fit into half of the cache. */
+    boolean holdsMetadata(Path store, long tableBytes, Metadata metadata) throws RocksDBException {
+        long leastBytes = tableBytes / MAX_BYTES_PER_INDEX_BYTE;
+        // Measuring opens every table, so a store that is certainly too large is spared that.
+        metadataBytes.put(store, leastBytes > metadataBudgetBytes ? leastBytes : metadata.sizeBytes());
+        if (!metadataFits()) {
+            metadataBytes.keySet().removeIf(Files::notExists);
+        }
+        return metadataFits();
+    }
+
+    private boolean metadataFits() {
+        return metadataBytes.values().stream().mapToLong(Long::longValue).sum() <= metadataBudgetBytes;
+    }
+
+    /** Returns what gives new tables whole filters and indexes, which cost one lookup each, or partitioned ones again. */
+    static Optional<MutableColumnFamilyOptions> changeOfLayout(boolean whole) {
+        return RocksDbVersions.changeOfTables(
+                whole
+                        ? "{partition_filters=false;index_type=kBinarySearch}"
+                        : "{partition_filters=true;index_type=kTwoLevelIndexSearch}");
     }
 
     long usedBytes() {

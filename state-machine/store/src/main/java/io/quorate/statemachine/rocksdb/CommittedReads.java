@@ -1,5 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.wal.log.Bytes;
 import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -15,6 +17,7 @@ import org.rocksdb.Snapshot;
 final class CommittedReads {
     private final RocksDB db;
     private final ReadOptions latest;
+    private final PointReads points;
 
     /** The number of users of each snapshot that may have several, or that {@link #close} must release. */
     private final Map<Snapshot, Integer> users = new IdentityHashMap<>();
@@ -24,26 +27,59 @@ final class CommittedReads {
     /** Odd while {@link #frozen} is present. It lets a read of one key go without a lock. */
     private volatile long changes;
 
-    CommittedReads(RocksDB db, ReadOptions latest) {
+    /** The cursor of the last scan. The next one takes it, unless a write comes first. */
+    private Optional<ScanCursor> spare = Optional.empty();
+
+    CommittedReads(RocksDB db, ReadOptions latest, PointReads points) {
         this.db = db;
         this.latest = latest;
+        this.points = points;
     }
 
-    /** Returns null for a missing key, as RocksDB does. */
-    byte[] get(byte[] key) throws RocksDBException {
+    Optional<Bytes> get(Keyspace keyspace, Bytes key) throws RocksDBException {
         long before = changes;
         if (before % 2 == 0) {
-            byte[] value = db.get(latest, key);
+            Optional<Bytes> value = points.get(keyspace, key, latest, points.latestSequence());
             if (changes == before) {
                 return value;
             }
         }
         Snapshot snapshot = acquire();
         try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
-            return db.get(options, key);
+            return points.get(keyspace, key, options, snapshot.getSequenceNumber());
         } finally {
             release(snapshot);
         }
+    }
+
+    /** Returns a cursor over the committed state, which the caller must {@link #giveBack}. */
+    synchronized ScanCursor takeCursor() {
+        if (spare.isEmpty() || spare.get().sequence() != points.latestSequence()) {
+            return new ScanCursor(db, acquire(), true);
+        }
+        ScanCursor cursor = spare.get();
+        spare = Optional.empty();
+        return cursor;
+    }
+
+    /** @param keeps true if a write will follow soon, since a spare cursor pins memtables and tables until then */
+    synchronized void giveBack(ScanCursor cursor, boolean keeps) {
+        if (keeps) {
+            closeSpareCursor();
+            spare = Optional.of(cursor);
+        } else {
+            close(cursor);
+        }
+    }
+
+    synchronized void closeSpareCursor() {
+        spare.ifPresent(this::close);
+        spare = Optional.empty();
+    }
+
+    private void close(ScanCursor cursor) {
+        cursor.close();
+        release(cursor.snapshot());
     }
 
     /** Returns a snapshot of the committed state, which the caller must {@link #release}. */
@@ -81,6 +117,7 @@ final class CommittedReads {
 
     /** Releases the snapshots of an unfinished batch. */
     synchronized void close() {
+        closeSpareCursor();
         users.keySet().forEach(db::releaseSnapshot);
         users.clear();
     }

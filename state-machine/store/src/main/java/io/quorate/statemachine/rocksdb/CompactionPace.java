@@ -35,7 +35,7 @@ final class CompactionPace implements AutoCloseable {
 
     /** Returns the rate that ends a backlog soon, and before it delays writes much. */
     static long rateFor(StoreBacklog backlog) {
-        int waitingTables = Math.max(0, backlog.tables() - SharedMemory.MERGED_TABLES);
+        int waitingTables = Math.max(0, backlog.tables() - StoreShape.DEFAULT_TABLES);
         double forTables = MIN_BYTES_PER_SECOND * Math.pow(2, Math.pow(waitingTables / TABLES_AT_DOUBLE_RATE, 3));
         return Math.min(MAX_BYTES_PER_SECOND, Math.max((long) forTables, backlog.pendingBytes() / SECONDS_FOR_BACKLOG));
     }

@@ -9,7 +9,8 @@ import java.util.concurrent.Executor;
 /** What a node asks of its RocksDB stores beyond {@link StateStore}. Any thread may call these methods. */
 public interface ManagedStore extends StateStore {
     /**
-     * Reads the latest values of the application's keys at once. It may leave out any key, so a missing one proves nothing.
+     * Reads the latest values of the application's keys at once. It may leave out any key, so a missing one proves nothing. Even without keys, a
+     * call says that the application reads by key, so that written rows are worth caching.
      *
      * @param readers shares the work; it may drop tasks, and the call never waits for one that has not begun
      */

@@ -5,13 +5,16 @@ import io.quorate.wal.log.Bytes;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
@@ -42,24 +45,64 @@ public final class ParallelReads {
 
     private static final int MAX_VOTES = 16;
 
+    /** The row cache keeps a fetched row, so its block would only evict another. Filters, indexes and hot blocks still get in this way. */
+    private static final int FILLS_BLOCKS_EVERY = 8;
+
     private final StoreDatabase database;
     /** Is positive if most recent chunks were slow. An average would take one preempted thread for a slow disk. */
     private final AtomicInteger slowVotes = new AtomicInteger();
 
-    ParallelReads(StoreDatabase database) {
+    private final BooleanSupplier sparesBlocks;
+    private final AtomicInteger readsOfBlocks = new AtomicInteger();
+
+    /** @param sparesBlocks tells whether most fetches should leave the block cache as it is */
+    ParallelReads(StoreDatabase database, BooleanSupplier sparesBlocks) {
+        this.sparesBlocks = sparesBlocks;
         this.database = database;
     }
 
     /** As {@link ManagedStore#fetch}. The caller keeps the database open, and no reader uses it after the return. */
     Map<Bytes, Bytes> fetch(List<Bytes> keys, Executor readers) throws RocksDBException {
+        database.points().expectReads();
+        long sequence = database.points().latestSequence();
+        Map<Bytes, Bytes> values = new HashMap<>(2 * keys.size());
+        List<Bytes> missed = new ArrayList<>();
+        long bytes = 0;
+        for (int i = 0; i < keys.size() && bytes < MAX_BYTES; i++) {
+            Optional<Bytes> value = database.points().cached(keys.get(i), database.latest(), sequence);
+            if (value.isPresent()) {
+                values.put(keys.get(i), value.get());
+                bytes += value.get().length();
+            } else {
+                missed.add(keys.get(i));
+            }
+        }
+        if (!missed.isEmpty()) {
+            // Neighbouring keys share tables and partitions of filters.
+            Collections.sort(missed);
+            Bytes[] found = read(missed, MAX_BYTES - bytes, readers);
+            for (int i = 0; i < found.length; i++) {
+                if (found[i] != null) {
+                    values.put(missed.get(i), found[i]);
+                    database.points().offer(missed.get(i), found[i], sequence);
+                }
+            }
+        }
+        return values;
+    }
+
+    /** Returns the values in the order of the keys, with null for each that was not read. */
+    private Bytes[] read(List<Bytes> keys, long maxBytes, Executor readers) throws RocksDBException {
         boolean slow = slowVotes.get() > 0;
         // RocksDB loads all blobs of a chunk before it checks their size.
         boolean blobs = database.blobs().sizeBytes() > 0;
         int chunkKeys = blobs ? 1 : slow ? Math.min(SLOW_CHUNK_KEYS, 1 + keys.size() / MAX_READERS) : CHUNK_KEYS;
         int helpers = slow ? (keys.size() - 1) / chunkKeys : Math.min(PROCESSORS, keys.size() / CHUNK_KEYS) - 1;
-        try (ReadOptions options = new ReadOptions().setValueSizeSoftLimit(blobs ? Long.MAX_VALUE : CHUNK_BYTES)) {
-            // Neighbouring keys share tables and partitions of filters.
-            Fetch fetch = new Fetch(keys.stream().sorted().toList(), chunkKeys, options);
+        boolean fillsBlocks = !sparesBlocks.getAsBoolean() || readsOfBlocks.getAndIncrement() % FILLS_BLOCKS_EVERY == 0;
+        try (ReadOptions options = new ReadOptions()
+                .setFillCache(fillsBlocks)
+                .setValueSizeSoftLimit(blobs ? Long.MAX_VALUE : CHUNK_BYTES)) {
+            Fetch fetch = new Fetch(keys, chunkKeys, options, maxBytes);
             try {
                 for (int i = 0; i < Math.min(helpers, MAX_READERS); i++) {
                     readers.execute(fetch::work);
@@ -80,16 +123,18 @@ public final class ParallelReads {
         private final List<Bytes> keys;
         private final int chunkKeys;
         private final ReadOptions options;
-        private final Map<Bytes, Bytes> values;
+        private final long maxBytes;
+        private final Bytes[] values;
         private final AtomicInteger claimedKeys = new AtomicInteger();
         private final Semaphore doneKeys = new Semaphore(0);
         private final AtomicLong bytes = new AtomicLong();
 
-        Fetch(List<Bytes> keys, int chunkKeys, ReadOptions options) {
+        Fetch(List<Bytes> keys, int chunkKeys, ReadOptions options, long maxBytes) {
             this.keys = keys;
             this.chunkKeys = chunkKeys;
             this.options = options;
-            this.values = new ConcurrentHashMap<>(keys.size());
+            this.maxBytes = maxBytes;
+            this.values = new Bytes[keys.size()];
         }
 
         /** Works, and then waits for the chunks that other threads have taken. */
@@ -102,14 +147,14 @@ public final class ParallelReads {
         }
 
         void work() {
-            while (bytes.get() < MAX_BYTES) {
+            while (bytes.get() < maxBytes) {
                 int from = claimedKeys.getAndAdd(chunkKeys);
                 int to = Math.min(keys.size(), from + chunkKeys);
                 if (from >= to) {
                     return;
                 }
                 try {
-                    read(keys.subList(from, to));
+                    read(from, keys.subList(from, to));
                 } catch (RocksDBException e) {
                     log.trace("a chunk is left to apply, which meets the error itself if it needs the key", e);
                 } finally {
@@ -118,7 +163,7 @@ public final class ParallelReads {
             }
         }
 
-        private void read(List<Bytes> chunk) throws RocksDBException {
+        private void read(int from, List<Bytes> chunk) throws RocksDBException {
             List<byte[]> stored = new ArrayList<>(chunk.size());
             chunk.forEach(key -> stored.add(KeyLayout.stored(Keyspace.USER, key)));
             long began = waitingNanos();
@@ -128,7 +173,7 @@ public final class ParallelReads {
             for (int i = 0; i < chunk.size(); i++) {
                 byte[] value = found.get(i);
                 if (value != null) { // RocksDB also returns null for a key that it failed to read.
-                    values.put(chunk.get(i), Bytes.wrap(value));
+                    values[from + i] = Bytes.wrap(value);
                     bytes.addAndGet(value.length);
                 }
             }

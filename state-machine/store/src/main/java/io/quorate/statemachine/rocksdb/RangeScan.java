@@ -8,12 +8,8 @@ import io.quorate.statemachine.store.KeyGaps;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /**
@@ -21,27 +17,20 @@ import org.rocksdb.Status;
  * too many dead entries. The scan then looks for the next key, records the run, and goes on from there.
  */
 final class RangeScan {
-    static final int MAX_DEAD_ENTRIES = 32;
-    static final int UNLIMITED = 0;
-
     /** Recording a short run costs more than crossing it, so a long scan records only its first ones. */
     static final int MAX_NEW_RUNS = 4;
 
-    private final RocksDB db;
+    private final ScanCursor cursor;
     private final Keyspace keyspace;
     private final TombstoneRuns runs;
-    private final Snapshot snapshot;
     private final long sequence;
-    private final boolean fillsCache;
     private Optional<Bytes> lastVisited = Optional.empty();
 
-    RangeScan(StoreDatabase database, Keyspace keyspace, Snapshot snapshot, boolean fillsCache) {
-        this.fillsCache = fillsCache;
-        this.db = database.db();
+    RangeScan(ScanCursor cursor, Keyspace keyspace, TombstoneRuns runs) {
+        this.cursor = cursor;
         this.keyspace = keyspace;
-        this.runs = database.tombstones(keyspace);
-        this.snapshot = snapshot;
-        this.sequence = snapshot.getSequenceNumber();
+        this.runs = runs;
+        this.sequence = cursor.sequence();
     }
 
     void run(Bytes from, Optional<Bytes> to, Visitor visitor) throws RocksDBException {
@@ -49,10 +38,8 @@ final class RangeScan {
         Bytes start = runs.skip(from, sequence);
         for (int newRuns = 0; isBefore(start, end); newRuns++) {
             boolean limited = newRuns < MAX_NEW_RUNS;
-            try (Slice bound = new Slice(stored(end));
-                    ReadOptions options = options(bound, limited ? MAX_DEAD_ENTRIES : UNLIMITED);
-                    RocksIterator iterator = db.newIterator(options)) {
-                visit(iterator, start, end, visitor);
+            try {
+                visit(cursor.between(stored(start), stored(end), limited), start, end, visitor);
                 return;
             } catch (RocksDBException e) {
                 if (!limited || e.getStatus() == null || e.getStatus().getCode() != Status.Code.Incomplete) {
@@ -96,26 +83,15 @@ final class RangeScan {
         while (isBefore(start, end)) {
             Bytes nextRun = runs.nextStart(start);
             Bytes stop = isBefore(nextRun, end) ? nextRun : end;
-            try (Slice bound = new Slice(stored(stop));
-                    ReadOptions options = options(bound, UNLIMITED);
-                    RocksIterator iterator = db.newIterator(options)) {
-                iterator.seek(stored(start));
-                if (iterator.isValid()) {
-                    return KeyLayout.given(iterator.key());
-                }
-                iterator.status();
+            RocksIterator iterator = cursor.between(stored(start), stored(stop), false);
+            iterator.seek(stored(start));
+            if (iterator.isValid()) {
+                return KeyLayout.given(iterator.key());
             }
+            iterator.status();
             start = runs.skip(stop, sequence);
         }
         return end;
-    }
-
-    private ReadOptions options(Slice bound, int maxDeadEntries) {
-        return new ReadOptions()
-                .setSnapshot(snapshot)
-                .setFillCache(fillsCache)
-                .setIterateUpperBound(bound)
-                .setMaxSkippableInternalKeys(maxDeadEntries);
     }
 
     private byte[] stored(Bytes bound) {

@@ -7,33 +7,25 @@ import io.quorate.statemachine.store.KeyGaps;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
-import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
 /** One scan of a snapshot from its greatest key down. Like {@link RangeScan}, it jumps over the known {@link TombstoneRuns} and finds new ones. */
 final class ReverseScan {
-    private final RocksDB db;
+    private final ScanCursor cursor;
     private final Keyspace keyspace;
     private final TombstoneRuns runs;
-    private final Snapshot snapshot;
     private final long sequence;
-    private final boolean fillsCache;
 
     /** Invariant: all keys of the scan from this bound on have been visited. */
     private Bytes end;
 
-    ReverseScan(StoreDatabase database, Keyspace keyspace, Snapshot snapshot, boolean fillsCache) {
-        this.db = database.db();
+    ReverseScan(ScanCursor cursor, Keyspace keyspace, TombstoneRuns runs) {
+        this.cursor = cursor;
         this.keyspace = keyspace;
-        this.runs = database.tombstones(keyspace);
-        this.snapshot = snapshot;
-        this.sequence = snapshot.getSequenceNumber();
-        this.fillsCache = fillsCache;
+        this.runs = runs;
+        this.sequence = cursor.sequence();
     }
 
     void run(Bytes from, Optional<Bytes> to, Visitor visitor) throws RocksDBException {
@@ -86,21 +78,13 @@ final class ReverseScan {
         if (!isBefore(from, before)) {
             return;
         }
-        try (Slice lower = new Slice(KeyLayout.stored(keyspace, from));
-                Slice upper = new Slice(KeyLayout.bound(keyspace, before));
-                ReadOptions options = new ReadOptions()
-                        .setSnapshot(snapshot)
-                        .setFillCache(fillsCache)
-                        .setIterateLowerBound(lower)
-                        .setIterateUpperBound(upper)
-                        .setMaxSkippableInternalKeys(limited ? RangeScan.MAX_DEAD_ENTRIES : RangeScan.UNLIMITED);
-                RocksIterator iterator = db.newIterator(options)) {
-            for (iterator.seekToLast(); iterator.isValid(); iterator.prev()) {
-                if (!visitor.visit(KeyLayout.given(iterator.key()), Bytes.wrap(iterator.value()))) {
-                    return;
-                }
+        RocksIterator iterator =
+                cursor.between(KeyLayout.stored(keyspace, from), KeyLayout.bound(keyspace, before), limited);
+        for (iterator.seekToLast(); iterator.isValid(); iterator.prev()) {
+            if (!visitor.visit(KeyLayout.given(iterator.key()), Bytes.wrap(iterator.value()))) {
+                return;
             }
-            iterator.status();
         }
+        iterator.status();
     }
 }

@@ -6,9 +6,9 @@ import java.lang.management.ManagementFactory;
  * Native memory and threads that all stores of a factory share, so that a process stays within its budget whatever the number
  * of shards.
  *
- * @param totalBytes of block cache and memtables; at least 8 MiB. Reading values of 256 KiB or more fills a further cache, an eighth as large
+ * @param totalBytes of caches and memtables; at least 8 MiB. Reading values of 256 KiB or more fills a further cache, an eighth as large
  * @param writeBuffersBytes of {@code totalBytes} that the memtables of all shards may take together before they are flushed, three quarters at
- *     most; while the disk is behind they may have twice as much. The rest is for blocks: without it, reads would go to the disk for each
+ *     most; while the disk is behind they may have twice as much. The rest is for blocks and {@linkplain RowCaching rows}: without it, reads would go to the disk for each
  *     filter and index
  * @param shardWriteBufferBytes memtable of one shard, flushed when full; at least 64 KiB, at most {@code writeBuffersBytes}
  * @param backgroundThreads for flushes and compactions of all shards, from 2
@@ -33,8 +33,8 @@ public record RocksDbMemory(
     }
 
     /**
-     * Returns a node's default, which follows the memory and the processors of its machine or container. It is {@link #lan} with a block
-     * cache of at least a sixteenth of the memory outside the heap, and a thread more than there are processors, up to 16. The page cache
+     * Returns a node's default, which follows the memory and the processors of its machine or container. It is {@link #lan} with caches
+     * of at least a sixteenth of the memory outside the heap, and a thread more than there are processors, up to 16. The page cache
      * holds further blocks in whatever memory is free.
      */
     public static RocksDbMemory forMachine() {

@@ -70,6 +70,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     private LongSupplier freeDiskBytes;
 
     private final ParallelReads reads;
+    private final StoreShaper shaper;
     // A reopened store takes these two over before it is used.
     private StallClock stalls = new StallClock();
     private DeadBytes dead = new DeadBytes();
@@ -101,7 +102,8 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             Runnable onClosed) {
         this.database = database;
         this.directory = directory;
-        this.reads = new ParallelReads(database);
+        this.shaper = new StoreShaper(shared, database, directory);
+        this.reads = new ParallelReads(database, () -> shared.prefersRows() && shaper.hasWholeFilters());
         this.budget = shared.budget();
         this.pace = shared.pace();
         this.batchHeap = shared.batchHeap();
@@ -330,13 +332,14 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 dead.beforeDeletion(database.shareOfTables(range), range.rowBytes());
                 rangesSinceFlush++;
             }
-            database.write(batch, encoded, stalls);
+            database.write(ranges, batch, encoded, stalls);
             publish.run();
             if (rangesSinceFlush >= RANGES_PER_FLUSH) {
                 rangesSinceFlush = 0;
                 flush(false);
             }
             database.blobs().wrote(encoded.length);
+            shaper.wrote(encoded.length, batch.changes(Keyspace.USER).size());
             budget.wrote(encoded.length, stalls);
             bytesSincePaced += encoded.length;
             if (bytesSincePaced >= PACE_EVERY_BYTES || lastBacklog.delayNanos(bytesSincePaced) >= MIN_DELAY_NANOS) {
@@ -416,7 +419,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             return StoreBacklog.NONE;
         }
         try {
-            lastBacklog = database.backlog();
+            lastBacklog = database.backlog(shaper.shape().mergedTables());
             return lastBacklog;
         } catch (RocksDBException e) {
             failure = StoreErrors.failed("counting the tables of", directory, e);
@@ -447,6 +450,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             return;
         }
         try {
+            shaper.flushedEarly();
             database.flush(wait);
             pace.update(this);
         } catch (RocksDBException e) {
@@ -462,6 +466,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         try {
             checkNotFailed();
             pace.update(this);
+            shaper.flushedEarly();
             finishCompactionsWhileQuiet();
             database.blobs().adjustCollection();
             awaitWholeState();
@@ -485,7 +490,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
      * later checkpoint, so this one would keep their input on the disk, and each restart would repeat them.
      */
     private void finishCompactionsWhileQuiet() throws RocksDBException {
-        if (readOnly || compacting || lastBacklog.levelZeroTables() < SharedMemory.MERGED_TABLES - 1) {
+        if (readOnly || compacting || lastBacklog.levelZeroTables() < lastBacklog.mergedTables() - 1) {
             return;
         }
         Position began = position;

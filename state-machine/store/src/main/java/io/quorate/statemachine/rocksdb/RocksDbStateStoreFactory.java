@@ -45,16 +45,31 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
      * @param memory that all stores of this factory share
      */
     public RocksDbStateStoreFactory(RocksDbMemory memory) {
-        this.shared = new SharedMemory(memory, DirectIo.WHERE_POSSIBLE, false);
+        this(memory, RowCaching.ON);
+    }
+
+    /** The same, with a choice about the row cache. */
+    public RocksDbStateStoreFactory(RocksDbMemory memory, RowCaching caching) {
+        this(new SharedMemory(memory, DirectIo.WHERE_POSSIBLE, false, caching, BatchHeap.ofThisJvm()));
     }
 
     /** @param directIo false to read and write all files through the page cache, as happens anyway where a file system refuses direct I/O */
     public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo) {
-        this.shared = new SharedMemory(memory, directIo ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF, directIo);
+        this(memory, directIo, RowCaching.ON);
+    }
+
+    /** The same, with a choice about the row cache. */
+    public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo, RowCaching caching) {
+        this(new SharedMemory(
+                memory, directIo ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF, directIo, caching, BatchHeap.ofThisJvm()));
     }
 
     RocksDbStateStoreFactory(RocksDbMemory memory, BatchHeap batchHeap) {
-        this.shared = new SharedMemory(memory, DirectIo.WHERE_POSSIBLE, false, batchHeap);
+        this(new SharedMemory(memory, DirectIo.WHERE_POSSIBLE, false, RowCaching.ON, batchHeap));
+    }
+
+    RocksDbStateStoreFactory(SharedMemory shared) {
+        this.shared = shared;
     }
 
     /**
@@ -259,7 +274,7 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
                 .position();
     }
 
-    /** Native bytes in use: cached blocks, and memtables. */
+    /** Native bytes in use: cached blocks and rows, and memtables. */
     public long usedBytes() {
         return whileOpen(shared::usedBytes);
     }
@@ -272,6 +287,16 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
     /** Returns how many lookups had to read their block from the page cache or the disk, including those of compactions. */
     public long cacheMisses() {
         return whileOpen(shared.blocks()::misses);
+    }
+
+    /** Returns how many reads of an application's key the row cache has answered. */
+    public long rowCacheHits() {
+        return whileOpen(() -> shared.rows().map(RowCache::hits).orElse(0L));
+    }
+
+    /** Returns how many such reads the row cache has left to RocksDB, including those of keys that do not exist. */
+    public long rowCacheMisses() {
+        return whileOpen(() -> shared.rows().map(RowCache::misses).orElse(0L));
     }
 
     private long whileOpen(LongSupplier figure) {

@@ -1,7 +1,10 @@
 package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.StateStoreException;
+import java.lang.reflect.Constructor;
+import java.util.Optional;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 
 /**
@@ -43,6 +46,28 @@ final class RocksDbVersions {
                 + RocksDB.class.getResource("RocksDB.class") + "), but Quorate works with " + OLDEST_MAJOR + "."
                 + OLDEST_MINOR + " to " + NEWEST_MAJOR
                 + ".x and ships with 10.10.1; pin org.rocksdb:rocksdbjni to one of these");
+    }
+
+    /**
+     * Returns a change of the options for new tables, if this version can make it on an open database. Java has no setter for these, and
+     * versions before 9.8 refuse them.
+     *
+     * @param options in RocksDB's text form
+     */
+    static Optional<MutableColumnFamilyOptions> changeOfTables(String options) {
+        RocksDB.Version version = RocksDB.rocksdbVersion();
+        if (version.getMajor() < 9 || version.getMajor() == 9 && version.getMinor() < 8) {
+            return Optional.empty();
+        }
+        try {
+            Constructor<MutableColumnFamilyOptions> fromText =
+                    MutableColumnFamilyOptions.class.getDeclaredConstructor(String[].class, String[].class);
+            fromText.setAccessible(true);
+            return Optional.of(
+                    fromText.newInstance(new String[] {"block_based_table_factory"}, new String[] {options}));
+        } catch (ReflectiveOperationException | RuntimeException notInThisVersion) {
+            return Optional.empty();
+        }
     }
 
     /** Returns the checksum that RocksDB made while it wrote a table, or no bytes if there is none or this version cannot tell it. */

@@ -18,6 +18,7 @@ final class RocksDbView implements StateView {
     private final Lease lease;
     private final ReadOptions options;
     private final Optional<Snapshot> snapshot;
+    private final long sequence;
     private final boolean fillsCache;
 
     /** Keeps what a view reads alive while it reads. */
@@ -55,17 +56,19 @@ final class RocksDbView implements StateView {
         this.lease = lease;
         this.options = options;
         this.snapshot = snapshot;
+        this.sequence = snapshot.isPresent() ? snapshot.get().getSequenceNumber() : 0;
     }
 
     @Override
     public Optional<Bytes> get(Bytes key) {
         lease.enter();
         try {
-            byte[] stored = KeyLayout.stored(keyspace, key);
-            byte[] value = snapshot.isPresent()
-                    ? database.db().get(options, stored)
-                    : database.committed().get(stored);
-            return value == null ? Optional.empty() : Optional.of(Bytes.wrap(value));
+            if (snapshot.isEmpty()) {
+                return database.committed().get(keyspace, key);
+            }
+            return fillsCache
+                    ? database.points().get(keyspace, key, options, sequence)
+                    : database.points().stored(keyspace, key, options);
         } catch (RocksDBException e) {
             throw failed(e);
         } finally {
@@ -90,16 +93,26 @@ final class RocksDbView implements StateView {
         };
         lease.enter();
         try {
-            Snapshot read = snapshot.orElseGet(database.committed()::acquire);
+            ScanCursor cursor = snapshot.isPresent()
+                    ? new ScanCursor(database.db(), snapshot.get(), fillsCache)
+                    : database.committed().takeCursor();
+            boolean ofApplication = keyspace == Keyspace.USER && fillsCache;
+            boolean reusable = false;
             try {
-                if (reverse) {
-                    new ReverseScan(database, keyspace, read, fillsCache).run(from, to, whileOpen);
-                } else {
-                    new RangeScan(database, keyspace, read, fillsCache).run(from, to, whileOpen);
+                if (ofApplication) {
+                    database.readMix().scanned();
                 }
+                if (reverse) {
+                    new ReverseScan(cursor, keyspace, database.tombstones(keyspace)).run(from, to, whileOpen);
+                } else {
+                    new RangeScan(cursor, keyspace, database.tombstones(keyspace)).run(from, to, whileOpen);
+                }
+                reusable = ofApplication;
             } finally {
-                if (snapshot.isEmpty()) {
-                    database.committed().release(read);
+                if (snapshot.isPresent()) {
+                    cursor.close();
+                } else {
+                    database.committed().giveBack(cursor, reusable);
                 }
             }
         } catch (RocksDBException e) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
@@ -22,13 +23,12 @@ import org.rocksdb.WriteBufferManager;
  * <p>Chosen by measurement (256-byte values under random keys, CPU of writing, flushing and compacting per put): a memtable of 1
  * MiB stays in a core's own cache, where one of 32 MiB costs a chain of cache misses for each insertion; many of them are merged
  * by one flush, so that tables are as large as before. Tables of the upper levels are not compressed, since they are soon
- * written again. Large values go into {@link BlobFiles}.
+ * written again. A {@link StoreShaper} adapts an open store to its load. Large values go into {@link BlobFiles}.
  */
 final class SharedMemory implements AutoCloseable {
 
-    private static final long MEMTABLE_BYTES = 1 << 20;
     /** Part of a memtable that its Bloom filter takes: a read asks each of many memtables. */
-    private static final double MEMTABLE_BLOOM_PART = 0.02;
+    static final double MEMTABLE_BLOOM_PART = 0.02;
     /** What a shard takes at least: small, because a process holds many shards. */
     private static final long ARENA_BLOCK_BYTES = 64 << 10;
 
@@ -41,14 +41,8 @@ final class SharedMemory implements AutoCloseable {
      */
     private static final long WRITTEN_BYTES = 512 << 10;
 
-    /** Tables of the first level that are merged at once, since each time the next level may have to be written again. */
-    static final int MERGED_TABLES = 16;
-
-    /**
-     * RocksDB's own size of the level that they are merged into. It is given room for twice as much as they have: where it has less than they,
-     * they are merged before they are so many, and once more at once.
-     */
-    private static final long LEAST_BASE_BYTES = 256L << 20;
+    /** The block cache keeps this much for filters, indexes and scans, unless that is more than two thirds of the memory for reads. */
+    private static final long MIN_BLOCK_BYTES = 64 << 20;
 
     private static final int OPEN_TABLES = 512;
 
@@ -75,6 +69,7 @@ final class SharedMemory implements AutoCloseable {
     private final boolean directTables;
     private final WriteBufferBudget budget;
     private final BlockCache blocks;
+    private final Optional<RowCache> rows;
     private final BatchHeap batchHeap;
     /** Holds nothing: what memtables take is charged to it. */
     private final Cache memtables;
@@ -87,10 +82,27 @@ final class SharedMemory implements AutoCloseable {
 
     /** @param directTables false if only checks for damage use direct I/O */
     SharedMemory(RocksDbMemory memory, DirectIo io, boolean directTables) {
-        this(memory, io, directTables, BatchHeap.ofThisJvm());
+        this(memory, io, directTables, RowCaching.ON, BatchHeap.ofThisJvm());
     }
 
-    SharedMemory(RocksDbMemory memory, DirectIo io, boolean directTables, BatchHeap batchHeap) {
+    SharedMemory(RocksDbMemory memory, DirectIo io, boolean directTables, RowCaching caching, BatchHeap batchHeap) {
+        this(
+                memory,
+                io,
+                directTables,
+                caching,
+                batchHeap,
+                caching == RowCaching.OFF ? 0 : rowBytes(memory, directTables));
+    }
+
+    /** @param rowBytes the part of the memory for reads that the row cache gets; 0 for none */
+    SharedMemory(
+            RocksDbMemory memory,
+            DirectIo io,
+            boolean directTables,
+            RowCaching caching,
+            BatchHeap batchHeap,
+            long rowBytes) {
         NativeLibrary.load();
         this.batchHeap = batchHeap;
         this.io = io;
@@ -99,10 +111,22 @@ final class SharedMemory implements AutoCloseable {
         this.template = optionsWithoutSetters(memory.totalBytes() / 8);
         this.directTables = directTables;
         this.budget = new WriteBufferBudget(memory.writeBuffersBytes());
-        this.blocks = new BlockCache(memory.totalBytes() - memory.writeBuffersBytes());
+        this.blocks = new BlockCache(memory.totalBytes() - memory.writeBuffersBytes() - rowBytes);
+        this.rows =
+                rowBytes == 0 ? Optional.empty() : Optional.of(new RowCache(rowBytes, caching == RowCaching.VERIFY));
         this.memtables = new LRUCache(memory.totalBytes());
         // Its own limit is never reached: the budget flushes long before.
         this.accounting = new WriteBufferManager(4 * memory.totalBytes(), memtables);
+    }
+
+    /** Without the page cache, a missing block must be read from the disk, so blocks get more. */
+    private static long rowBytes(RocksDbMemory memory, boolean directTables) {
+        long readBytes = memory.totalBytes() - memory.writeBuffersBytes();
+        return readBytes - Math.max(readBytes / (directTables ? 2 : 5), Math.min(MIN_BLOCK_BYTES, readBytes / 3 * 2));
+    }
+
+    long shardBufferBytes() {
+        return memory.shardWriteBufferBytes();
     }
 
     DirectIo io() {
@@ -115,6 +139,15 @@ final class SharedMemory implements AutoCloseable {
 
     BlockCache blocks() {
         return blocks;
+    }
+
+    Optional<RowCache> rows() {
+        return rows;
+    }
+
+    /** Returns true if a block that was read for one row is hardly worth caching: the row cache has the row, and the page cache the block. */
+    boolean prefersRows() {
+        return rows.isPresent() && !directTables;
     }
 
     BatchHeap batchHeap() {
@@ -139,7 +172,8 @@ final class SharedMemory implements AutoCloseable {
     }
 
     private Options unpacedOptions(boolean direct) {
-        long memtableBytes = Math.min(MEMTABLE_BYTES, memory.shardWriteBufferBytes() / 2);
+        StoreShape shape = StoreShape.initial(memory.shardWriteBufferBytes());
+        long memtableBytes = shape.memtableBytes();
         int merged = (int) (memory.shardWriteBufferBytes() / memtableBytes);
         return blocks.addTo(databaseOptions())
                 .setUseDirectReads(direct)
@@ -150,16 +184,15 @@ final class SharedMemory implements AutoCloseable {
                 .setArenaBlockSize(Math.min(ARENA_BLOCK_BYTES, memtableBytes / 8))
                 .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_PART)
                 .setMemtableWholeKeyFiltering(true)
-                .setLevelZeroFileNumCompactionTrigger(MERGED_TABLES)
+                .setLevelZeroFileNumCompactionTrigger(shape.mergedTables())
                 .setLevelZeroSlowdownWritesTrigger(StoreBacklog.STALL_TABLES)
                 .setSoftPendingCompactionBytesLimit(StoreBacklog.STALL_BYTES)
-                .setLevelZeroStopWritesTrigger(StoreBacklog.STALL_TABLES + 2 * MERGED_TABLES)
+                .setLevelZeroStopWritesTrigger(StoreBacklog.STALL_TABLES + 2 * shape.mergedTables())
                 .setCompressionPerLevel(COMPRESSION_BY_LEVEL)
                 .setEnableBlobFiles(true)
                 .setMinBlobSize(BlobFiles.MIN_VALUE_BYTES)
                 .setBlobCompressionType(CompressionType.LZ4_COMPRESSION)
-                .setMaxBytesForLevelBase(
-                        Math.max(LEAST_BASE_BYTES, 2 * MERGED_TABLES * memory.shardWriteBufferBytes()));
+                .setMaxBytesForLevelBase(shape.baseBytes(memory.shardWriteBufferBytes()));
     }
 
     /**
@@ -214,9 +247,9 @@ final class SharedMemory implements AutoCloseable {
                 .setMaxLogFileSize(1 << 20);
     }
 
-    /** Bytes that stores of this factory hold: blocks in the cache, and memtables. */
+    /** Bytes that stores of this factory hold: cached blocks and rows, and memtables. */
     long usedBytes() {
-        return blocks.usedBytes() + memtables.getUsage();
+        return blocks.usedBytes() + rows.map(RowCache::usedBytes).orElse(0L) + memtables.getUsage();
     }
 
     @Override
@@ -224,6 +257,7 @@ final class SharedMemory implements AutoCloseable {
         accounting.close();
         memtables.close();
         blocks.close();
+        rows.ifPresent(RowCache::close);
         template.close();
         pace.close();
     }

@@ -6,8 +6,9 @@ package io.quorate.statemachine.rocksdb;
  *
  * @param levelZeroTables tables that were flushed and not yet compacted
  * @param pendingBytes RocksDB's estimate of what compactions must rewrite
+ * @param mergedTables the number of tables at which the store compacts them
  */
-public record StoreBacklog(int levelZeroTables, long pendingBytes) {
+public record StoreBacklog(int levelZeroTables, long pendingBytes, int mergedTables) {
     public static final StoreBacklog NONE = new StoreBacklog(0, 0);
 
     /** RocksDB delays writes from this many tables on. */
@@ -20,9 +21,14 @@ public record StoreBacklog(int levelZeroTables, long pendingBytes) {
     private static final double TABLES_PER_DOUBLING = 6;
     private static final double NANOS_PER_BYTE = 2;
 
-    /** Returns the worse of the two measures, in tables. */
+    StoreBacklog(int levelZeroTables, long pendingBytes) {
+        this(levelZeroTables, pendingBytes, StoreShape.DEFAULT_TABLES);
+    }
+
+    /** Returns the worse of the two measures, in tables. Those that a store keeps on purpose beyond the default are no backlog. */
     int tables() {
-        return (int) Math.max(levelZeroTables, pendingBytes / (STALL_BYTES / STALL_TABLES));
+        int waiting = levelZeroTables - Math.max(0, mergedTables - StoreShape.DEFAULT_TABLES);
+        return (int) Math.max(waiting, pendingBytes / (STALL_BYTES / STALL_TABLES));
     }
 
     /** Returns the delay for a write. It allows about 70 MiB/s at 50 tables, 4 MiB/s at 74, and 0.3 MiB/s at the least. */

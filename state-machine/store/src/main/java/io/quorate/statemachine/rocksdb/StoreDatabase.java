@@ -12,6 +12,7 @@ import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.ToLongFunction;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.LiveFileMetaData;
@@ -41,6 +42,8 @@ final class StoreDatabase implements AutoCloseable {
     private final Options options;
     private final RocksDB db;
     private final BlobFiles blobs;
+    private final ReadMix readMix = new ReadMix();
+    private final PointReads points;
     private final CommittedReads committed;
     private final Map<Keyspace, TombstoneRuns> tombstones = new EnumMap<>(Keyspace.class);
     private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
@@ -52,11 +55,12 @@ final class StoreDatabase implements AutoCloseable {
     private final FlushOptions flushNow =
             new FlushOptions().setWaitForFlush(true).setAllowWriteStall(false);
 
-    private StoreDatabase(Options options, RocksDB db) {
+    private StoreDatabase(Options options, RocksDB db, Optional<RowCache> rows) {
         this.options = options;
         this.db = db;
         this.blobs = new BlobFiles(db);
-        this.committed = new CommittedReads(db, latest);
+        this.points = new PointReads(db, rows, readMix);
+        this.committed = new CommittedReads(db, latest, points);
         for (Keyspace keyspace : Keyspace.values()) {
             tombstones.put(keyspace, new TombstoneRuns(db.getLatestSequenceNumber()));
         }
@@ -85,7 +89,7 @@ final class StoreDatabase implements AutoCloseable {
             throws RocksDBException {
         Options options = toLoad ? shared.optionsToLoad(direct) : shared.options(direct);
         try {
-            return new StoreDatabase(options, RocksDB.open(options, directory.toString()));
+            return new StoreDatabase(options, RocksDB.open(options, directory.toString()), shared.rows());
         } catch (RocksDBException | RuntimeException e) {
             options.close();
             throw e;
@@ -96,7 +100,7 @@ final class StoreDatabase implements AutoCloseable {
     static StoreDatabase openReadOnly(SharedMemory shared, Path directory) throws RocksDBException {
         Options options = shared.options(false);
         try {
-            return new StoreDatabase(options, RocksDB.openReadOnly(options, directory.toString()));
+            return new StoreDatabase(options, RocksDB.openReadOnly(options, directory.toString()), shared.rows());
         } catch (RocksDBException | RuntimeException e) {
             options.close();
             throw e;
@@ -138,14 +142,33 @@ final class StoreDatabase implements AutoCloseable {
         return committed;
     }
 
+    PointReads points() {
+        return points;
+    }
+
+    ReadMix readMix() {
+        return readMix;
+    }
+
     BlobFiles blobs() {
         return blobs;
     }
 
-    StoreBacklog backlog() throws RocksDBException {
+    StoreBacklog backlog(int mergedTables) throws RocksDBException {
         return new StoreBacklog(
                 Integer.parseInt(db.getProperty("rocksdb.num-files-at-level0")),
-                db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"));
+                db.getLongProperty("rocksdb.estimate-pending-compaction-bytes"),
+                mergedTables);
+    }
+
+    long tableBytes() throws RocksDBException {
+        return db.getLongProperty("rocksdb.live-sst-files-size");
+    }
+
+    /** Returns the size of all filters and indexes. It reads the properties of every table. */
+    long metadataBytes() throws RocksDBException {
+        Map<String, String> sums = db.getMapProperty("rocksdb.aggregated-table-properties");
+        return Long.parseLong(sums.get("filter_size")) + Long.parseLong(sums.get("index_size"));
     }
 
     /** Returns the size of a row in a table, before compression. */
@@ -216,9 +239,27 @@ final class StoreDatabase implements AutoCloseable {
         return tombstones.get(keyspace);
     }
 
-    /** @param changes must include every put of the serialized batch */
-    void write(StateBatch changes, byte[] serializedBatch, StallClock stalls) throws RocksDBException {
+    /** The ranges and changes must be exactly those of the serialized batch, as far as they concern the application, and include all its puts. */
+    void write(DeletedRanges ranges, StateBatch changes, byte[] serializedBatch, StallClock stalls)
+            throws RocksDBException {
+        committed.closeSpareCursor();
         tombstones.forEach((keyspace, runs) -> runs.beforeWrite(changes.changes(keyspace)));
+        boolean written = false;
+        try {
+            points.beforeWrite(changes.changes(Keyspace.USER), !ranges.all().isEmpty());
+            write(serializedBatch, stalls);
+            written = true;
+        } finally {
+            if (!written) {
+                points.afterFailedWrite();
+            }
+        }
+        long sequence = db.getLatestSequenceNumber();
+        points.afterWrite(sequence);
+        tombstones.values().forEach(runs -> runs.afterWrite(sequence));
+    }
+
+    private void write(byte[] serializedBatch, StallClock stalls) throws RocksDBException {
         try (WriteBatch batch = new WriteBatch(serializedBatch)) {
             if (!tryWrite(batch)) {
                 stalls.setWaiting(true, System.nanoTime());
@@ -229,8 +270,6 @@ final class StoreDatabase implements AutoCloseable {
                 }
             }
         }
-        long sequence = db.getLatestSequenceNumber();
-        tombstones.values().forEach(runs -> runs.afterWrite(sequence));
     }
 
     /** Returns false, and writes nothing, if RocksDB would delay the write. */
@@ -287,6 +326,7 @@ final class StoreDatabase implements AutoCloseable {
 
     /** Starts a flush of all memtables; waits for its end if asked to. */
     void flush(boolean wait) throws RocksDBException {
+        committed.closeSpareCursor();
         try {
             db.flush(wait ? flushNow : flushLater);
         } catch (RocksDBException e) {
@@ -300,6 +340,7 @@ final class StoreDatabase implements AutoCloseable {
     @Override
     public void close() {
         committed.close();
+        points.close();
         db.close();
         flushNow.close();
         flushLater.close();

@@ -58,11 +58,11 @@ class BlobFilesTest {
     }
 
     private void compact() {
-        for (int table = store.backlog().tables(); table < SharedMemory.MERGED_TABLES; table++) {
+        for (int table = store.backlog().tables(); table < StoreShape.DEFAULT_TABLES; table++) {
             put(0, 1);
             store.flush(true);
         }
-        await().until(() -> store.backlog().tables() < SharedMemory.MERGED_TABLES);
+        await().until(() -> store.backlog().tables() < StoreShape.DEFAULT_TABLES);
     }
 
     @Test

@@ -11,7 +11,7 @@ class CompactionPaceTest {
         NativeLibrary.load();
         try (CompactionPace pace = new CompactionPace()) {
             long slowest = pace.limiter().getBytesPerSecond();
-            AtomicInteger tables = new AtomicInteger(3 * SharedMemory.MERGED_TABLES);
+            AtomicInteger tables = new AtomicInteger(3 * StoreShape.DEFAULT_TABLES);
             pace.update(() -> CompactionPace.rateFor(new StoreBacklog(tables.get(), 0)));
             pace.update(() -> 0);
             assertThat(pace.limiter().getBytesPerSecond())
@@ -26,7 +26,7 @@ class CompactionPaceTest {
 
     @Test
     void aFewLargeTablesAreCompactedFasterThanAsManySmallOnes() {
-        int tables = SharedMemory.MERGED_TABLES;
+        int tables = StoreShape.DEFAULT_TABLES;
         assertThat(CompactionPace.rateFor(new StoreBacklog(tables, 64 << 20)))
                 .isEqualTo(CompactionPace.MIN_BYTES_PER_SECOND);
         assertThat(CompactionPace.rateFor(new StoreBacklog(tables, 3L << 30))).isGreaterThan(200L << 20);

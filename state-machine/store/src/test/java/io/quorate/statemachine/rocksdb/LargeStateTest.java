@@ -72,7 +72,7 @@ class LargeStateTest {
 
     @Test
     void theLastCheckpointOfALoadDoesNotKeepTheInputOfItsCompaction() throws IOException {
-        for (int table = 1; table < SharedMemory.MERGED_TABLES; table++) {
+        for (int table = 1; table < StoreShape.DEFAULT_TABLES; table++) {
             write(0, 5, 100_000);
         }
         Path last = write(0, 5, 100_000);

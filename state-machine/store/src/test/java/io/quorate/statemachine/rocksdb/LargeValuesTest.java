@@ -189,7 +189,7 @@ class LargeValuesTest {
                 .hasSizeLessThanOrEqualTo(BlobFiles.BASE_FILES + 2)
                 .contains(root.resolve("live")
                         .resolve(files("checkpoint0", BlobFiles.SUFFIX).get(0).getFileName()));
-        assertThat(files("live", ".sst")).hasSizeLessThanOrEqualTo(SharedMemory.MERGED_TABLES + 2);
+        assertThat(files("live", ".sst")).hasSizeLessThanOrEqualTo(StoreShape.DEFAULT_TABLES + 2);
         assertThat(States.all(store.view(Keyspace.USER)).values())
                 .hasSize(rounds)
                 .containsOnly(States.noise(0, BLOB_BYTES));

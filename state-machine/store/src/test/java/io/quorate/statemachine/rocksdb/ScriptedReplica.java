@@ -19,9 +19,14 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.KeysCommand;
+import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /** The real apply path over a store, with an application that runs the code that a test gives for each entry. */
 final class ScriptedReplica implements Application {
@@ -30,6 +35,7 @@ final class ScriptedReplica implements Application {
     private final StateStore store;
     private final ReplicaStateMachine machine;
     private final List<Command> commands = new ArrayList<>();
+    private List<Bytes> hints = List.of();
     private int newest = -1;
     private boolean firstAttempt;
 
@@ -69,7 +75,39 @@ final class ScriptedReplica implements Application {
             records.add(LogRecord.sessionless(EntryKind.USER, Bytes.utf8(Integer.toString(commands.size()))));
             commands.add(command);
         }
+        apply(records);
+    }
+
+    private void apply(List<LogRecord> records) {
         machine.apply(1, machine.position().index() + 1, new EntryBatch(CLUSTER, Generation.FIRST, 1, records));
+    }
+
+    /** Commits the entry that drops the keys of other shards. */
+    void trimTo(OwnedKeys.Rule rule) {
+        KeysCommand command = new KeysCommand(KeysCommand.Operation.ASSIGN, Optional.of(rule));
+        apply(List.of(LogRecord.sessionless(EntryKind.KEYS, command.encode())));
+        machine.commit();
+    }
+
+    /** Sets the keys that every later command names for the prefetch. */
+    void hint(List<Bytes> keys) {
+        hints = keys;
+    }
+
+    @Override
+    public List<Bytes> keysToRead(Bytes command) {
+        return hints;
+    }
+
+    @Override
+    public OptionalInt trimsSinceVersion() {
+        return OptionalInt.of(1);
+    }
+
+    @Override
+    public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction transaction) {
+        States.all(transaction).keySet().stream().filter(keeps.negate()).forEach(transaction::delete);
+        return Optional.empty();
     }
 
     void commit(Command... batch) {

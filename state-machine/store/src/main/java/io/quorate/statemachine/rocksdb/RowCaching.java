@@ -1,0 +1,13 @@
+package io.quorate.statemachine.rocksdb;
+
+/** Whether the stores of a node keep the rows that are read by key in a cache outside the heap. No choice changes a result. */
+public enum RowCaching {
+    /** Most of the memory for reads holds rows, and the rest holds blocks of tables. This is the default. */
+    ON,
+
+    /** All memory for reads holds blocks of tables, which suits an application that reads only by scanning. */
+    OFF,
+
+    /** As {@link #ON}, but each row from the cache is also read from RocksDB, and a difference halts the replica. This is slow. */
+    VERIFY
+}

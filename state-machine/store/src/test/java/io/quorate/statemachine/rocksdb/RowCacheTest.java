@@ -1,0 +1,118 @@
+package io.quorate.statemachine.rocksdb;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.wal.log.Bytes;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class RowCacheTest {
+    private static final Bytes VALUE = States.noise(0, 256);
+
+    @BeforeAll
+    static void loadLibrary() {
+        NativeLibrary.load();
+    }
+
+    private static Bytes key(int number) {
+        return Bytes.utf8(Integer.toString(number));
+    }
+
+    private static void putAll(RowCache cache, long owner, int from, int to, Bytes value) {
+        IntStream.range(from, to).forEach(row -> cache.change(owner, key(row), Optional.of(value), 1));
+    }
+
+    private static long present(RowCache cache, long owner, int from, int to) {
+        return IntStream.range(from, to)
+                .filter(row -> cache.get(owner, key(row), 1).isPresent())
+                .count();
+    }
+
+    /** The rows shrink halfway, so the index grows after the segments have taken the whole budget. */
+    @ParameterizedTest
+    @ValueSource(ints = {RowCache.MIN_BYTES, 50_000, 700_001})
+    void aRowIsTheLastOneStoredOrIsMissingAndTheBudgetHolds(int budgetBytes) {
+        Random random = new Random(budgetBytes);
+        Map<Bytes, Bytes> model = new HashMap<>();
+        try (RowCache cache = new RowCache(budgetBytes, false)) {
+            for (int step = 0; step < 100_000; step++) {
+                Bytes key = key(random.nextInt(1 + random.nextInt(budgetBytes / 20)));
+                Optional<Bytes> found = cache.get(1, key, step);
+                if (found.isPresent()) {
+                    assertThat(found).contains(model.get(key));
+                }
+                Optional<Bytes> value = Optional.of(States.noise(step, random.nextInt(step < 50_000 ? 600 : 12)))
+                        .filter(any -> random.nextInt(10) > 0);
+                cache.change(1, key, value, step);
+                model.put(key, value.orElse(null));
+                if (step % 100 == 0) {
+                    assertThat(cache.usedBytes()).isLessThanOrEqualTo(budgetBytes);
+                }
+            }
+            assertThat(cache.hits()).isGreaterThan(5000);
+        }
+    }
+
+    @Test
+    void rowsTakeMostOfTheBudgetAndNoDirectMemory() {
+        long directBytes = directBytes();
+        try (RowCache cache = new RowCache(32 << 20, false)) {
+            assertThat(cache.usedBytes()).isLessThan(1000);
+            putAll(cache, 1, 0, 150_000, VALUE);
+            assertThat(present(cache, 1, 0, 150_000) * VALUE.length()).isGreaterThan(24 << 20);
+            assertThat(directBytes() - directBytes).isLessThan(8 << 20);
+        }
+    }
+
+    private static long directBytes() {
+        return ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .mapToLong(BufferPoolMXBean::getMemoryUsed)
+                .sum();
+    }
+
+    @Test
+    void rowsThatAreReadOutlastAFloodOfAnotherOwner() {
+        try (RowCache cache = new RowCache(1 << 20, false)) {
+            putAll(cache, 1, 0, 100, VALUE);
+            for (int flood = 0; flood < 20; flood++) {
+                assertThat(present(cache, 1, 0, 100)).isGreaterThan(95);
+                putAll(cache, 2, 1000 * flood, 1000 * (flood + 1), VALUE);
+            }
+            assertThat(present(cache, 2, 0, 1000)).isZero();
+        }
+    }
+
+    @Test
+    void garbageOfResizedRowsAndOfClosedStoresIsReusedBeforeMoreIsAllocated() {
+        try (RowCache cache = new RowCache(16 << 20, false)) {
+            putAll(cache, 0, 0, 1000, VALUE);
+            for (int owner = 1; owner < 50; owner++) {
+                putAll(cache, owner, 0, 500, VALUE);
+                putAll(cache, owner, 0, 500, VALUE.slice(0, 200));
+                cache.forget(owner);
+            }
+            assertThat(cache.usedBytes()).isLessThan(2 << 20);
+            assertThat(present(cache, 0, 0, 1000)).isGreaterThan(900);
+        }
+    }
+
+    @Test
+    void aRowThatGrowsTooLargeLosesItsOldValue() {
+        try (RowCache cache = new RowCache(16 << 20, false)) {
+            putAll(cache, 1, 0, 1, VALUE);
+            putAll(cache, 1, 0, 1, States.noise(1, (1 << 16) + VALUE.length()));
+            cache.change(1, States.noise(2, 1 << 16), Optional.of(VALUE), 1);
+            assertThat(cache.get(1, key(0), 1)).isEmpty();
+            assertThat(cache.get(1, Bytes.EMPTY, 1)).isEmpty();
+        }
+    }
+}
