@@ -91,12 +91,12 @@ final class BlockCache implements AutoCloseable {
         return metadataBytes.values().stream().mapToLong(Long::longValue).sum() <= metadataBudgetBytes;
     }
 
-    /** Returns what gives new tables whole filters and indexes, which cost one lookup each, or partitioned ones again. */
+    /** Returns what gives new tables whole filters and indexes, which stay pinned in the cache, or partitioned ones again. */
     static Optional<MutableColumnFamilyOptions> changeOfLayout(boolean whole) {
         return RocksDbVersions.changeOfTables(
                 whole
-                        ? "{partition_filters=false;index_type=kBinarySearch}"
-                        : "{partition_filters=true;index_type=kTwoLevelIndexSearch}");
+                        ? "{partition_filters=false;index_type=kBinarySearch;metadata_cache_options={unpartitioned_pinning=kAll}}"
+                        : "{partition_filters=true;index_type=kTwoLevelIndexSearch;metadata_cache_options={unpartitioned_pinning=kFallback}}");
     }
 
     long usedBytes() {

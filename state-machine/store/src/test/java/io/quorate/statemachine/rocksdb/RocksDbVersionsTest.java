@@ -120,6 +120,10 @@ class RocksDbVersionsTest {
                         .isTrue();
                 expected.forEach((key, value) ->
                         assertThat(store.view(Keyspace.USER).get(key)).contains(value));
+                // So many scans make the next write change the store's shape and its filters.
+                for (int i = 0; i < 20_000; i++) {
+                    store.view(Keyspace.USER).scan(States.key(i % KEYS), Optional.empty(), (key, value) -> false);
+                }
                 rows(round)
                         .forEach((key, value) ->
                                 States.put(store, store.position().index() + 1, key, value));

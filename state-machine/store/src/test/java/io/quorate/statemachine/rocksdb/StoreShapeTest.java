@@ -89,6 +89,8 @@ class StoreShapeTest {
                         .as("the changed options keep the shared cache")
                         .isEqualTo(shared.blocks().usedBytes())
                         .isNotEqualTo(cachedBytes);
+                assertThat(database.db().getLongProperty("rocksdb.block-cache-pinned-usage"))
+                        .isGreaterThan(database.metadataBytes() / 2);
                 assertThat(database.db().getMapProperty("rocksdb.aggregated-table-properties"))
                         .containsEntry("index_partitions", "0")
                         .hasEntrySatisfying(
