@@ -1,6 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
 import java.util.Comparator;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -30,6 +31,9 @@ record StoreShape(int mergedTables, long memtableBytes) {
     /** Another number of tables must lower the cost to this share, so that noise changes nothing. */
     private static final double WORTH_A_CHANGE = 0.85;
 
+    /** Another shape rewrites more at once or more often, while two checkpoints keep the old tables. It needs this multiple as free space. */
+    private static final int ROOM_PER_REWRITTEN_BYTE = 3;
+
     /** What a store has recently done, on average, for each table that it has flushed. */
     record Load(double writtenBytes, double writtenRows, double lookups, double scans) {}
 
@@ -41,11 +45,12 @@ record StoreShape(int mergedTables, long memtableBytes) {
      * Returns the shape for a load, which is this one unless another is clearly better.
      *
      * @param bufferBytes the most that one flush writes
+     * @param freeBytes the free space on the disk
      */
-    StoreShape next(Load load, long stateBytes, long bufferBytes) {
+    StoreShape next(Load load, long stateBytes, long bufferBytes, long freeBytes) {
         double scannedRows = load.scans() * ROWS_PER_SCAN * (hasOneMemtable(bufferBytes) ? 2 : 1);
         return new StoreShape(
-                nextTables(load, stateBytes, bufferBytes),
+                nextTables(load, stateBytes, bufferBytes, freeBytes),
                 scannedRows > load.writtenRows()
                         ? bufferBytes
                         : initial(bufferBytes).memtableBytes());
@@ -55,16 +60,18 @@ record StoreShape(int mergedTables, long memtableBytes) {
         return memtableBytes == bufferBytes;
     }
 
-    private int nextTables(Load load, long stateBytes, long bufferBytes) {
+    private int nextTables(Load load, long stateBytes, long bufferBytes, long freeBytes) {
         // Level 0 holds overwritten rows, so it grows past the default only up to half of the state.
         long most = Math.max(DEFAULT_TABLES, stateBytes / 2 / bufferBytes);
+        IntPredicate hasRoom = tables -> tables == DEFAULT_TABLES
+                || freeBytes / ROOM_PER_REWRITTEN_BYTE >= Math.min(stateBytes, baseBytes(tables, bufferBytes));
         int best = Stream.of(DEFAULT_TABLES, 2, 3, 4, 6, 8, 12, 24, 32)
-                .filter(tables -> tables <= most)
+                .filter(tables -> tables <= most && hasRoom.test(tables))
                 .min(Comparator.comparingDouble(tables -> nanosPerTable(tables, load, stateBytes, bufferBytes)))
                 .orElseThrow();
         boolean pays = nanosPerTable(best, load, stateBytes, bufferBytes)
                 < WORTH_A_CHANGE * nanosPerTable(mergedTables, load, stateBytes, bufferBytes);
-        return pays || mergedTables > 1.5 * most ? best : mergedTables;
+        return pays || mergedTables > 1.5 * most || !hasRoom.test(mergedTables) ? best : mergedTables;
     }
 
     private static double nanosPerTable(int tables, Load load, long stateBytes, long bufferBytes) {

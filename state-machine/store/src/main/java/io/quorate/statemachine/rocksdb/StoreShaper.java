@@ -119,7 +119,7 @@ final class StoreShaper {
         StoreShape before = shape;
         try {
             long stateBytes = database.tableBytes();
-            reshape(shape.next(load, stateBytes, bufferBytes));
+            reshape(shape.next(load, stateBytes, bufferBytes, directory.toFile().getUsableSpace()));
             chooseFilters(load, stateBytes);
         } catch (RocksDBException e) {
             log.debug("cannot change the shape of {} yet", directory, e);

@@ -42,19 +42,31 @@ class StoreShapeTest {
     void theShapeFollowsTheSizeAndTheReadsAndThenStays(
             String name, long stateMiB, long tableMiB, int lookups, int scans, int tables, long memtableMiB) {
         Load load = new Load(tableMiB * MIB, tableMiB * 3700, lookups, scans);
-        StoreShape shape = INITIAL.next(load, stateMiB * MIB, BUFFER_BYTES);
+        StoreShape shape = INITIAL.next(load, stateMiB * MIB, BUFFER_BYTES, Long.MAX_VALUE);
 
         assertThat(shape).isEqualTo(new StoreShape(tables, memtableMiB * MIB));
         for (double noise : new double[] {0.8, 1, 1.2}) {
             Load similar = new Load(load.writtenBytes(), load.writtenRows(), noise * lookups, noise * scans);
-            assertThat(shape.next(similar, stateMiB * MIB, BUFFER_BYTES)).isEqualTo(shape);
+            assertThat(shape.next(similar, stateMiB * MIB, BUFFER_BYTES, Long.MAX_VALUE)).isEqualTo(shape);
         }
     }
 
     @Test
     void aStateThatHasShrunkKeepsNoMoreTablesThanTheDefault() {
-        assertThat(new StoreShape(32, MIB).next(new Load(BUFFER_BYTES, 1000, 0, 0), 100 * MIB, BUFFER_BYTES))
+        assertThat(new StoreShape(32, MIB).next(new Load(BUFFER_BYTES, 1000, 0, 0), 100 * MIB, BUFFER_BYTES, Long.MAX_VALUE))
                 .isEqualTo(INITIAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2200, 0, 32", "256, 90000, 3"})
+    void aDiskWithLittleRoomKeepsTheDefaultNumberOfTables(long stateMiB, int scans, int tables) {
+        Load load = new Load(BUFFER_BYTES, 120_000, 0, scans);
+        StoreShape roomy = INITIAL.next(load, stateMiB * MIB, BUFFER_BYTES, 3 * stateMiB * MIB);
+
+        assertThat(roomy.mergedTables()).isEqualTo(tables);
+        assertThat(List.of(INITIAL, roomy))
+                .extracting(shape -> shape.next(load, stateMiB * MIB, BUFFER_BYTES, 2 * stateMiB * MIB))
+                .allMatch(shape -> shape.mergedTables() == StoreShape.DEFAULT_TABLES);
     }
 
     @Test
