@@ -18,7 +18,6 @@ final class RocksDbView implements StateView {
     private final Lease lease;
     private final ReadOptions options;
     private final Optional<Snapshot> snapshot;
-    private final long sequence;
     private final boolean fillsCache;
 
     /** Keeps what a view reads alive while it reads. */
@@ -56,7 +55,6 @@ final class RocksDbView implements StateView {
         this.lease = lease;
         this.options = options;
         this.snapshot = snapshot;
-        this.sequence = snapshot.isPresent() ? snapshot.get().getSequenceNumber() : 0;
     }
 
     @Override
@@ -67,7 +65,7 @@ final class RocksDbView implements StateView {
                 return database.committed().get(keyspace, key);
             }
             return fillsCache
-                    ? database.points().get(keyspace, key, options, sequence)
+                    ? database.points().get(keyspace, key, options, snapshot.get().getSequenceNumber())
                     : database.points().stored(keyspace, key, options);
         } catch (RocksDBException e) {
             throw failed(e);

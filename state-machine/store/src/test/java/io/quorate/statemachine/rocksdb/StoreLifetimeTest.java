@@ -66,7 +66,7 @@ class StoreLifetimeTest {
         StateView still = snapshot.view(Keyspace.USER);
         store.close();
 
-        for (StateView each : List.of(view, still, store.view(Keyspace.SYSTEM))) {
+        for (StateView each : List.of(view, still, snapshot.view(Keyspace.USER), store.view(Keyspace.SYSTEM))) {
             assertClosed(() -> each.get(States.key(1)));
             assertClosed(() -> {
                 each.scan(Bytes.EMPTY, Optional.empty(), (key, value) -> true);
