@@ -65,7 +65,8 @@ final class RocksDbView implements StateView {
                 return database.committed().get(keyspace, key);
             }
             return fillsCache
-                    ? database.points().get(keyspace, key, options, snapshot.get().getSequenceNumber())
+                    ? database.points()
+                            .get(keyspace, key, options, snapshot.get().getSequenceNumber())
                     : database.points().stored(keyspace, key, options);
         } catch (RocksDBException e) {
             throw failed(e);

@@ -47,13 +47,15 @@ class StoreShapeTest {
         assertThat(shape).isEqualTo(new StoreShape(tables, memtableMiB * MIB));
         for (double noise : new double[] {0.8, 1, 1.2}) {
             Load similar = new Load(load.writtenBytes(), load.writtenRows(), noise * lookups, noise * scans);
-            assertThat(shape.next(similar, stateMiB * MIB, BUFFER_BYTES, Long.MAX_VALUE)).isEqualTo(shape);
+            assertThat(shape.next(similar, stateMiB * MIB, BUFFER_BYTES, Long.MAX_VALUE))
+                    .isEqualTo(shape);
         }
     }
 
     @Test
     void aStateThatHasShrunkKeepsNoMoreTablesThanTheDefault() {
-        assertThat(new StoreShape(32, MIB).next(new Load(BUFFER_BYTES, 1000, 0, 0), 100 * MIB, BUFFER_BYTES, Long.MAX_VALUE))
+        assertThat(new StoreShape(32, MIB)
+                        .next(new Load(BUFFER_BYTES, 1000, 0, 0), 100 * MIB, BUFFER_BYTES, Long.MAX_VALUE))
                 .isEqualTo(INITIAL);
     }
 
