@@ -1,7 +1,12 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.wal.log.Bytes;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
@@ -58,6 +63,9 @@ final class BlobFiles {
     /** Owned by the thread that writes. The first write checks, because an opening resets the options. */
     private long bytesSincePlaced = PLACE_EVERY_BYTES;
 
+    /** The large values since the last checkpoint. Many of them deserve their files, however well they compress. */
+    private final AtomicLong largeBytes = new AtomicLong();
+
     /** A merge that lacked the room is tried again only when the files have doubled. */
     private volatile long filesAfterReclaim;
 
@@ -100,7 +108,14 @@ final class BlobFiles {
     }
 
     /** Called after each write, because many flushes may come between two checkpoints. */
-    void wrote(long bytes) {
+    void wrote(StateBatch batch, long bytes) {
+        if (bytes >= MIN_VALUE_BYTES) {
+            largeBytes.addAndGet(batch.changes(Keyspace.USER).values().stream()
+                    .flatMap(Optional::stream)
+                    .mapToLong(Bytes::length)
+                    .filter(length -> length >= MIN_VALUE_BYTES)
+                    .sum());
+        }
         bytesSincePlaced += bytes;
         if (bytesSincePlaced >= PLACE_EVERY_BYTES && collecting.tryLock()) {
             try {
@@ -116,7 +131,8 @@ final class BlobFiles {
     private void placeNewValues() {
         try {
             long spareFiles = allowedFiles() - files();
-            startAt(spareFiles > FILES_FOR_COMPACTIONS ? 0 : spareFiles > 0 ? 1 : NO_LEVEL);
+            boolean fillsFiles = largeBytes.get() >= BYTES_PER_FILE;
+            startAt(fillsFiles || spareFiles > FILES_FOR_COMPACTIONS ? 0 : spareFiles > 0 ? 1 : NO_LEVEL);
         } catch (RocksDBException e) {
             log.debug("cannot limit the blob files of {} yet", db.getName(), e);
         }
@@ -140,6 +156,7 @@ final class BlobFiles {
         }
         try {
             placeNewValues();
+            largeBytes.set(0);
             collect(Math.max(0, Math.min(1, 3.0 * garbageBytes() / Math.max(1, sizeBytes()) - 1)));
         } finally {
             collecting.unlock();

@@ -62,7 +62,7 @@ final class CommittedReads {
         return cursor;
     }
 
-    /** @param keeps true if a write will follow soon, since a spare cursor pins memtables and tables until then */
+    /** @param keeps true if a write will follow soon, since a spare cursor pins memtables and tables until then or until a checkpoint */
     synchronized void giveBack(ScanCursor cursor, boolean keeps) {
         if (keeps) {
             closeSpareCursor();

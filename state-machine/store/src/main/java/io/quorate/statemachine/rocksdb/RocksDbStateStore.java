@@ -338,7 +338,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 rangesSinceFlush = 0;
                 flush(false);
             }
-            database.blobs().wrote(encoded.length);
+            database.blobs().wrote(batch, encoded.length);
             shaper.wrote(encoded.length, batch.changes(Keyspace.USER).size());
             budget.wrote(encoded.length, stalls);
             bytesSincePaced += encoded.length;
@@ -475,6 +475,8 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
                 return checkpoints.write(target, this::checkNotFailed);
             } finally {
                 wholeState.release();
+                database.committed()
+                        .closeSpareCursor(); // A scan that no write has followed pins what was just flushed.
             }
         } catch (StateStoreException e) {
             throw reported(e);

@@ -114,7 +114,10 @@ final class StoreShaper {
         return load;
     }
 
-    /** A shape only saves time, so a failure to set it, as on a full disk, must not fail the write. The next decision tries again. */
+    /**
+     * A shape only saves time, so a failure must not fail the write. On a full disk, RocksDB applies new options and then fails to store them,
+     * so they count as set in any case.
+     */
     private void decide(StoreShape.Load load) throws RocksDBException {
         StoreShape before = shape;
         try {
@@ -122,7 +125,7 @@ final class StoreShaper {
             reshape(shape.next(load, stateBytes, bufferBytes, directory.toFile().getUsableSpace()));
             chooseFilters(load, stateBytes);
         } catch (RocksDBException e) {
-            log.debug("cannot change the shape of {} yet", directory, e);
+            log.debug("cannot store the shape of {}", directory, e);
         }
         if (shape.memtableBytes() != before.memtableBytes()) {
             database.flush(false);
@@ -131,6 +134,8 @@ final class StoreShaper {
 
     private void reshape(StoreShape next) throws RocksDBException {
         if (!next.equals(shape)) {
+            log.debug("{} changes from {} to {}", directory, shape, next);
+            shape = next;
             boolean one = next.hasOneMemtable(bufferBytes);
             database.db()
                     .setOptions(MutableColumnFamilyOptions.builder()
@@ -140,19 +145,17 @@ final class StoreShaper {
                             // An idle store would keep the large filter of a large memtable.
                             .setMemtablePrefixBloomSizeRatio(one ? 0 : SharedMemory.MEMTABLE_BLOOM_PART)
                             .build());
-            log.debug("{} changes from {} to {}", directory, shape, next);
-            shape = next;
         }
     }
 
     private void chooseFilters(StoreShape.Load load, long stateBytes) throws RocksDBException {
         boolean read = wholeFilters || load.lookups() + load.scans() >= READS_PER_TABLE_FOR_WHOLE_FILTERS;
         if (read && blocks.holdsMetadata(directory, stateBytes, database::metadataBytes) != wholeFilters) {
-            Optional<MutableColumnFamilyOptions> layout = BlockCache.changeOfLayout(!wholeFilters);
+            wholeFilters = !wholeFilters;
+            Optional<MutableColumnFamilyOptions> layout = BlockCache.changeOfLayout(wholeFilters);
             if (layout.isPresent()) {
                 database.db().setOptions(layout.get());
             }
-            wholeFilters = !wholeFilters;
         }
     }
 }

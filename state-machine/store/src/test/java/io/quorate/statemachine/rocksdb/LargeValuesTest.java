@@ -111,6 +111,17 @@ class LargeValuesTest {
     }
 
     @Test
+    void aLoadOfCompressibleValuesKeepsThemOutOfTheTables() {
+        Bytes document = Bytes.wrap(new byte[1 << 20]);
+        for (int file = 0; file < BlobFiles.BASE_FILES + 4; file++) {
+            String directory = file + "/";
+            commit(state -> IntStream.range(0, 8).forEach(row -> state.put(key(directory, row), document)));
+            store.flush(true);
+        }
+        assertThat(store.diskBytes()).isLessThan(4 << 20);
+    }
+
+    @Test
     void eachSmallDirectoryCostsOneValueAndTheirSpaceReturns() throws IOException {
         IntStream.range(0, 8).forEach(directory -> fill(directory + "/", 6, BLOB_BYTES));
 

@@ -50,6 +50,9 @@ class ScanCursorTest {
                     assertThat(database.db().getLongProperty("rocksdb.num-snapshots"))
                             .isOne();
                 }
+                store.checkpoint(directory.resolve("checkpoint"));
+                assertThat(database.db().getLongProperty("rocksdb.num-snapshots"))
+                        .isZero();
             }
         }
     }
