@@ -22,15 +22,15 @@ class PlantedRowCacheBugsTest {
     @ParameterizedTest(name = "{3}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
             RowStripe # return; } remove(slot); # return; } return; # writesAndSmallRefusals
-            RowStripe # stamp >>> 1 <= sequence # true # writesAndSmallRefusals
+            RowStripe # stamp >>> 1 <= newest # true # writesAndSmallRefusals
             PointReads # latestSequence + 1 # latestSequence # writesAndSmallRefusals
-            RowStripe # isCurrent.test(sequence) && # true && # writesAndSmallRefusals
+            RowStripe # isCurrent.test(sequence) # true # writesAndSmallRefusals
             StagedParts # store.writePart(ranges, part, encoded) # store.writePart(ranges, new StateBatch(), encoded) # spills
             StagedParts # writePart(keyspace, DeletedRanges.NONE, restored); \
                 # store.writePart(DeletedRanges.NONE, new StateBatch(), encoder.encode(DeletedRanges.NONE, restored, keyspace)); # refusedSpills
             StagedParts # writePart(keyspace, DeletedRanges.NONE, restored); \
                 # store.writePart(DeletedRanges.NONE, new StateBatch(), encoder.encode(DeletedRanges.NONE, restored, keyspace)); # failedSpills
-            PointReads # if (deletesRanges) # if (false) # deletedRanges
+            PointReads # if (!ranges.all().isEmpty()) # if (false) # deletedRanges
             PointReads # rows.change(current, key, value, next) # { if (value.isPresent() || changes.size() < 100 || changes.values().stream() \
                 .anyMatch(Optional::isPresent)) rows.change(current, key, value, next); } # trims
             PointReads # cache.map(RowCache::newOwner).orElse(0L) # db.getName().hashCode() # installedCheckpoints
@@ -46,6 +46,7 @@ class PlantedRowCacheBugsTest {
     @ParameterizedTest(name = "{3}")
     @CsvSource(delimiter = '#', textBlock = """
             PointReads # return !writing && # return # aReaderThatIsOvertakenByAWriteDoesNotCacheItsRow
+            PointReads # > MAX_RANGES) { takeNewOwner(); # > MAX_RANGES) { # aDeletedRangeHidesOnlyItsOwnRowsHoweverManyRangesFollow
             StoreDatabase # points.afterFailedWrite(); # points.afterWrite(points.latestSequence()); # theRowsOfAFailedWriteAreNeverRead
             """)
     void aTestOfOneRaceCatchesTheBug(String type, String before, String after, String method)

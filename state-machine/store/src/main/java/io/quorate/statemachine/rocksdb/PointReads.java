@@ -1,7 +1,11 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.statemachine.store.DeletedRanges;
+import io.quorate.statemachine.store.KeyGaps;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongPredicate;
@@ -15,26 +19,46 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads single keys of one open database, those of the application through the {@link RowCache}. One thread writes, and any thread reads.
  *
- * <p>Invariant: a cached row of the current owner is what RocksDB holds for its key at every sequence number from the row's own on. So a
- * reader takes a row if its own sequence number is at least the row's, and otherwise asks RocksDB. Four rules keep the invariant:
+ * <p>Invariant: a cached row of the current owner is what RocksDB holds for its key at every sequence number from the row's own on, unless
+ * a later range covers it. So a reader takes such a row if its own sequence number is at least the row's. Four rules keep the invariant:
  *
  * <ol>
  *   <li>Before a batch goes to RocksDB, its keys are changed in the cache under the next sequence number, which no reader has yet. That
  *       includes the parts of a large batch and their undoing, whose readers all have snapshots.
  *   <li>A reader adds a row only if no write has begun since the state that it has read.
- *   <li>A deleted range and a failed write take a new owner, which has no rows. So does each opening of a database.
+ *   <li>Deleted ranges are listed beside the owner. Too many of them, and a failed write, take a new owner, which has no rows. So does each
+ *       opening of a database.
  *   <li>Missing keys are not cached, because a multi-get also reports a failed read as a missing key.
  * </ol>
  */
 final class PointReads implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PointReads.class);
 
+    /** Each read compares its key with this many ranges at most. */
+    private static final int MAX_RANGES = 32;
+
+    private record Deletion(DeletedRanges.Range range, long sequence) {}
+
+    /** A name in the cache, and the ranges that were deleted since it was taken, the oldest first. */
+    private record Owner(long id, List<Deletion> deletions) {
+        /** Returns the sequence number below which a row of this key was deleted. */
+        long oldestValid(Bytes key) {
+            for (int i = deletions.size() - 1; i >= 0; i--) {
+                DeletedRanges.Range range = deletions.get(i).range();
+                if (key.compareTo(range.from()) >= 0 && KeyGaps.isBefore(key, range.end())) {
+                    return deletions.get(i).sequence();
+                }
+            }
+            return 0;
+        }
+    }
+
     private final RocksDB db;
     private final Optional<RowCache> cache;
     private final ReadMix mix;
     private final LongPredicate isCurrent = this::isCurrent;
 
-    private volatile long owner;
+    private volatile Owner owner;
     private volatile long latestSequence;
     private volatile boolean writing;
     /** Written rows enter the cache only once reads are expected, so that a store which is only written or scanned takes none of it. */
@@ -46,7 +70,7 @@ final class PointReads implements AutoCloseable {
         this.db = db;
         this.cache = cache;
         this.mix = mix;
-        this.owner = cache.map(RowCache::newOwner).orElse(0L);
+        this.owner = new Owner(cache.map(RowCache::newOwner).orElse(0L), List.of());
         this.latestSequence = db.getLatestSequenceNumber();
     }
 
@@ -83,7 +107,10 @@ final class PointReads implements AutoCloseable {
     /** Returns one of the application's rows if the cache has it. Otherwise the caller asks RocksDB. */
     Optional<Bytes> cached(Bytes key, ReadOptions options, long sequence) throws RocksDBException {
         expectReads();
-        Optional<Bytes> value = cache.isPresent() ? cache.get().get(owner, key, sequence) : Optional.empty();
+        Owner current = owner;
+        Optional<Bytes> value = cache.isPresent()
+                ? cache.get().get(current.id(), key, current.oldestValid(key), sequence)
+                : Optional.empty();
         if (value.isEmpty()) {
             mix.lookedUp();
         } else if (cache.get().verifies()) {
@@ -108,7 +135,7 @@ final class PointReads implements AutoCloseable {
     /** Offers one of the application's rows, which RocksDB has returned at this sequence number. */
     void offer(Bytes key, Bytes value, long sequence) {
         if (cache.isPresent()) {
-            cache.get().fill(owner, key, value, sequence, isCurrent);
+            cache.get().fill(owner.id(), key, value, sequence, isCurrent);
         }
     }
 
@@ -117,20 +144,30 @@ final class PointReads implements AutoCloseable {
     }
 
     /** Must be followed by {@link #afterWrite} or {@link #afterFailedWrite}. */
-    void beforeWrite(Map<Bytes, Optional<Bytes>> changes, boolean deletesRanges) throws RocksDBException {
+    void beforeWrite(Map<Bytes, Optional<Bytes>> changes, DeletedRanges ranges) throws RocksDBException {
         if (mismatch.isPresent()) {
             throw mismatch.get();
         }
         writing = true;
         // A reader sets readByKey before it adds a row, and adds none from here on.
         if (cache.isPresent() && readByKey) {
-            if (deletesRanges) {
-                takeNewOwner();
+            long next = latestSequence + 1;
+            if (!ranges.all().isEmpty()) {
+                hide(ranges, next);
             }
             RowCache rows = cache.get();
-            long current = owner;
-            long next = latestSequence + 1;
+            long current = owner.id();
             changes.forEach((key, value) -> rows.change(current, key, value, next));
+        }
+    }
+
+    private void hide(DeletedRanges ranges, long sequence) {
+        List<Deletion> deletions = new ArrayList<>(owner.deletions());
+        ranges.all().forEach(range -> deletions.add(new Deletion(range, sequence)));
+        if (deletions.size() > MAX_RANGES) {
+            takeNewOwner();
+        } else {
+            owner = new Owner(owner.id(), List.copyOf(deletions));
         }
     }
 
@@ -147,14 +184,14 @@ final class PointReads implements AutoCloseable {
 
     private void takeNewOwner() {
         cache.ifPresent(rows -> {
-            long former = owner;
-            owner = rows.newOwner();
+            long former = owner.id();
+            owner = new Owner(rows.newOwner(), List.of());
             rows.forget(former);
         });
     }
 
     @Override
     public void close() {
-        cache.ifPresent(rows -> rows.forget(owner));
+        cache.ifPresent(rows -> rows.forget(owner.id()));
     }
 }

@@ -41,9 +41,9 @@ final class RowCache implements AutoCloseable {
     }
 
     /** As {@link RowStripe#get}. */
-    Optional<Bytes> get(long owner, Bytes key, long sequence) {
+    Optional<Bytes> get(long owner, Bytes key, long oldest, long newest) {
         long hash = hash(owner, key);
-        return stripeOf(hash).get(owner, (int) hash, key, sequence);
+        return stripeOf(hash).get(owner, (int) hash, key, oldest, newest);
     }
 
     /** As {@link RowStripe#fill}. */

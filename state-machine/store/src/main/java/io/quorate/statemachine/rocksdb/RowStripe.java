@@ -55,15 +55,15 @@ final class RowStripe implements AutoCloseable {
         this.maxRowBytes = Math.min(MAX_ROW_BYTES, segmentBytes / 4);
     }
 
-    /** Returns a row unless it was stored with a later sequence number. */
-    synchronized Optional<Bytes> get(long owner, int hash, Bytes key, long sequence) {
+    /** Returns a row if it was stored with a sequence number from the oldest to the newest, inclusive. */
+    synchronized Optional<Bytes> get(long owner, int hash, Bytes key, long oldest, long newest) {
         int slot = find(owner, hash, key);
         if (slot >= 0) {
             int location = index.location(slot);
             ByteBuffer segment = segmentOf(location);
             int row = offsetOf(location);
             long stamp = segment.getLong(row + STAMP);
-            if (stamp >>> 1 <= sequence) {
+            if (stamp >>> 1 >= oldest && stamp >>> 1 <= newest) {
                 segment.putLong(row + STAMP, stamp | WAS_READ);
                 byte[] value = new byte[segment.getChar(row + VALUE_LENGTH)];
                 segment.get(row + HEADER_BYTES + key.length(), value);
@@ -75,10 +75,10 @@ final class RowStripe implements AutoCloseable {
         return Optional.empty();
     }
 
-    /** Adds a row that was read, if the sequence number is still current. That is checked under the lock, which a later write must take. */
+    /** Stores a row that was read, if the sequence number is still current. That is checked under the lock, which a later write must take. */
     synchronized void fill(long owner, int hash, Bytes key, Bytes value, long sequence, LongPredicate isCurrent) {
-        if (isCurrent.test(sequence) && find(owner, hash, key) < 0) {
-            add(owner, hash, key, value, sequence << 1);
+        if (isCurrent.test(sequence)) {
+            change(owner, hash, key, Optional.of(value), sequence);
         }
     }
 

@@ -246,7 +246,7 @@ final class StoreDatabase implements AutoCloseable {
         tombstones.forEach((keyspace, runs) -> runs.beforeWrite(changes.changes(keyspace)));
         boolean written = false;
         try {
-            points.beforeWrite(changes.changes(Keyspace.USER), !ranges.all().isEmpty());
+            points.beforeWrite(changes.changes(Keyspace.USER), ranges);
             write(serializedBatch, stalls);
             written = true;
         } finally {

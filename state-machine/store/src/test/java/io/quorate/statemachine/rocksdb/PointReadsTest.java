@@ -62,7 +62,7 @@ class PointReadsTest {
         long sequence = points.latestSequence();
         assertThat(points.cached(KEY, database.latest(), sequence)).isEmpty();
 
-        points.beforeWrite(Map.of(KEY, Optional.empty()), false);
+        points.beforeWrite(Map.of(KEY, Optional.empty()), DeletedRanges.NONE);
         points.offer(KEY, OLD, sequence);
         database.db().delete(KeyLayout.stored(Keyspace.USER, KEY));
         points.afterWrite(database.db().getLatestSequenceNumber());
@@ -141,6 +141,30 @@ class PointReadsTest {
 
         assertThat(latest.get(States.key(1))).contains(OLD);
         assertThat(shared.rows().orElseThrow().hits()).isOne();
+    }
+
+    @Test
+    void aDeletedRangeHidesOnlyItsOwnRowsHoweverManyRangesFollow() throws IOException, RocksDBException {
+        StateView latest = open(RowCaching.ON);
+        RowCache rows = shared.rows().orElseThrow();
+        ScriptedReplica replica = new ScriptedReplica(store);
+        assertThat(latest.get(KEY)).contains(OLD);
+        for (int directory = 0; directory < 40; directory++) {
+            Bytes small = Bytes.utf8(directory + "/a");
+            Bytes large = Bytes.utf8(directory + "/b");
+            replica.commit(state -> {
+                state.put(small, OLD);
+                state.put(large, Bytes.wrap(new byte[300_000]));
+                return ApplyResult.OK;
+            });
+            replica.commit(state -> {
+                state.deletePrefix(small.slice(0, small.length() - 1));
+                return ApplyResult.OK;
+            });
+            assertThat(latest.get(small)).isEmpty();
+            assertThat(latest.get(KEY)).contains(OLD);
+        }
+        assertThat(rows.hits()).isEqualTo(39);
     }
 
     @Test

@@ -33,7 +33,7 @@ class RowCacheTest {
 
     private static long present(RowCache cache, long owner, int from, int to) {
         return IntStream.range(from, to)
-                .filter(row -> cache.get(owner, key(row), 1).isPresent())
+                .filter(row -> cache.get(owner, key(row), 0, 1).isPresent())
                 .count();
     }
 
@@ -46,7 +46,7 @@ class RowCacheTest {
         try (RowCache cache = new RowCache(budgetBytes, false)) {
             for (int step = 0; step < 100_000; step++) {
                 Bytes key = key(random.nextInt(1 + random.nextInt(budgetBytes / 20)));
-                Optional<Bytes> found = cache.get(1, key, step);
+                Optional<Bytes> found = cache.get(1, key, 0, step);
                 if (found.isPresent()) {
                     assertThat(found).contains(model.get(key));
                 }
@@ -111,8 +111,8 @@ class RowCacheTest {
             putAll(cache, 1, 0, 1, VALUE);
             putAll(cache, 1, 0, 1, States.noise(1, (1 << 16) + VALUE.length()));
             cache.change(1, States.noise(2, 1 << 16), Optional.of(VALUE), 1);
-            assertThat(cache.get(1, key(0), 1)).isEmpty();
-            assertThat(cache.get(1, Bytes.EMPTY, 1)).isEmpty();
+            assertThat(cache.get(1, key(0), 0, 1)).isEmpty();
+            assertThat(cache.get(1, Bytes.EMPTY, 0, 1)).isEmpty();
         }
     }
 }
