@@ -37,7 +37,9 @@ final class CompactionPace implements AutoCloseable {
     static long rateFor(StoreBacklog backlog) {
         int waitingTables = Math.max(0, backlog.tables() - StoreShape.DEFAULT_TABLES);
         double forTables = MIN_BYTES_PER_SECOND * Math.pow(2, Math.pow(waitingTables / TABLES_AT_DOUBLE_RATE, 3));
-        return Math.min(MAX_BYTES_PER_SECOND, Math.max((long) forTables, backlog.pendingBytes() / SECONDS_FOR_BACKLOG));
+        // A store keeps few tables because each slows its reads much, so it also waits less for their compaction.
+        double seconds = SECONDS_FOR_BACKLOG * Math.min(1, (double) backlog.mergedTables() / StoreShape.DEFAULT_TABLES);
+        return (long) Math.min(MAX_BYTES_PER_SECOND, Math.max(forTables, backlog.pendingBytes() / seconds));
     }
 
     RateLimiter limiter() {

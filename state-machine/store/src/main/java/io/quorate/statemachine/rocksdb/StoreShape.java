@@ -20,10 +20,11 @@ record StoreShape(int mergedTables, long memtableBytes) {
     private static final long MIN_BASE_BYTES = 256L << 20;
 
     private static final double MERGE_NANOS_PER_BYTE = 12;
-    /** For each table of level 0, a lookup asks a filter, and a scan reads a block. */
+    /** For each table of level 0, a lookup asks a filter, while a scan reads a block. */
     private static final double LOOKUP_NANOS = 400;
 
-    private static final double SCAN_NANOS = 8000;
+    /** This exceeds the measured time by half, because a scan holds up its shard while a compaction runs beside it. */
+    private static final double SCAN_NANOS = 18_000;
 
     /** One scan of many small memtables loses as much as this many written rows gain by them. */
     private static final int ROWS_PER_SCAN = 12;

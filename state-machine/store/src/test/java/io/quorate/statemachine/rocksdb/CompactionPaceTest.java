@@ -31,4 +31,10 @@ class CompactionPaceTest {
                 .isEqualTo(CompactionPace.MIN_BYTES_PER_SECOND);
         assertThat(CompactionPace.rateFor(new StoreBacklog(tables, 3L << 30))).isGreaterThan(200L << 20);
     }
+
+    @Test
+    void aStoreThatKeepsFewTablesForItsReadsCompactsThemSooner() {
+        assertThat(CompactionPace.rateFor(new StoreBacklog(4, 300 << 20, 4)))
+                .isEqualTo(4 * CompactionPace.rateFor(new StoreBacklog(4, 300 << 20)));
+    }
 }

@@ -34,8 +34,8 @@ class StoreShapeTest {
             blind puts on a huge state,     100000, 32, 0,      0,      16, 1
             a ledger,                       2200,   32, 60000,  0,      32, 1
             a huge ledger,                  100000, 32, 120000, 0,      16, 1
-            a scan in each command,         256,    32, 0,      90000,  3,  32
-            the same on a huge state,       100000, 32, 0,      90000,  6,  32
+            a scan in each command,         256,    32, 0,      90000,  2,  32
+            the same on a huge state,       100000, 32, 0,      90000,  4,  32
             mostly lookups,                 2200,   32, 9000000, 0,     3,  1
             a trickle between checkpoints,  2200,   1,  100,    100,    16, 1
             """)
@@ -60,7 +60,7 @@ class StoreShapeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"2200, 0, 32", "256, 90000, 3"})
+    @CsvSource({"2200, 0, 32", "256, 90000, 2"})
     void aDiskWithLittleRoomKeepsTheDefaultNumberOfTables(long stateMiB, int scans, int tables) {
         Load load = new Load(BUFFER_BYTES, 120_000, 0, scans);
         StoreShape roomy = INITIAL.next(load, stateMiB * MIB, BUFFER_BYTES, 3 * stateMiB * MIB);
