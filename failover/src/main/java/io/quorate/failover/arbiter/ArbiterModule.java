@@ -96,7 +96,7 @@ public final class ArbiterModule implements NodeModule {
     }
 
     private ArbiterProtocol.Status status(GuardedShard shard) {
-        Optional<GuardTerms> terms = shard.confirmedTerms().filter(it -> it.stage() != GuardStage.RELEASED);
+        Optional<GuardTerms> terms = shard.termsInForce().filter(it -> it.stage() != GuardStage.RELEASED);
         Optional<TakeoverDriver> driver = terms.flatMap(it -> duties.driver(shard, it));
         long applied = shard.replica().status().applied().value();
         return new ArbiterProtocol.Status(

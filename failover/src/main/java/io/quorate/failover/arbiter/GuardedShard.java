@@ -14,6 +14,7 @@ import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.Slot;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** A replica on this node, seen as a primary or a standby. Blocking; failures are {@code AdminException}s. */
 record GuardedShard(HostedShard replica) {
@@ -42,6 +43,32 @@ record GuardedShard(HostedShard replica) {
     Optional<GuardTerms> confirmedTerms() {
         ArbiterProtocol.await(fencing().catchUp(ArbiterProtocol.POLL_TIMEOUT));
         return terms();
+    }
+
+    /**
+     * Reads the terms for a lease or a report. A leader that has applied its predecessors' entries has also applied all that anyone has
+     * acted on, because only leaders act on terms. It therefore does not wait for the entry that it is applying, which may take minutes.
+     */
+    Optional<GuardTerms> termsInForce() {
+        OptionalLong epoch = fencing().readyEpoch();
+        if (epoch.isPresent()) {
+            confirmLeader();
+            if (epoch.equals(fencing().readyEpoch())) {
+                return terms();
+            }
+        }
+        return confirmedTerms();
+    }
+
+    void confirmLeader() {
+        ArbiterProtocol.await(fencing().confirmLeader(ArbiterProtocol.POLL_TIMEOUT));
+    }
+
+    /** Returns true if this leader has applied its predecessors' entries, or does so within the time of a poll. */
+    boolean becomesReady() {
+        return fencing().readyEpoch().isPresent()
+                || ArbiterProtocol.await(
+                        fencing().catchUp(ArbiterProtocol.POLL_TIMEOUT).handle((done, failure) -> failure == null));
     }
 
     /** Changes the guard if it is the expected one. It is no failure if another caller has made the same change. */

@@ -57,22 +57,34 @@ final class LeaseKeeper implements GuardDuty {
     }
 
     private Optional<String> renew(String site, SiteLink link, AdminOperation<Ballot, Voted> operation) {
-        Ballot request = Ballot.of(terms, link.site());
-        boolean leads = shard.leads() && shard.confirmedTerms().equals(Optional.of(terms));
-        if (leads) {
-            request = request.with(
-                    new PrimaryBeat(shard.replica().status().applied().value(), isShipping()));
-        }
+        Ballot ballot = Ballot.of(terms, link.site());
+        Optional<PrimaryBeat> beat = heartbeat();
         long askedNanos = System.nanoTime();
-        Voted answer = link.call(operation, request);
+        Voted answer = link.call(operation, beat.map(ballot::with).orElse(ballot));
         Vote vote = answer.vote();
         LeaseTiming.leaseEnd(vote, askedNanos).ifPresent(end -> shard.fencing().extendLease(terms.guard(), end));
-        if (leads && vote.freesPrimary()) {
+        if (beat.isPresent() && vote.freesPrimary()) {
             shard.swap(terms.guard(), ShardGuard.ABSENT);
         }
         return vote.grantsLease()
                 ? answer.problem().map(problem -> "at the " + site + ": " + problem)
                 : Optional.of(ArbiterProtocol.describe(site, vote));
+    }
+
+    /**
+     * A heartbeat says that a majority follows this leader, however long its present entry takes. A new leader that is still applying its
+     * predecessors' entries cannot know whether the slot was paused, so it does not claim to ship.
+     */
+    private Optional<PrimaryBeat> heartbeat() {
+        if (!shard.leads()) {
+            return Optional.empty();
+        }
+        shard.confirmLeader();
+        boolean ships = shard.becomesReady() && isShipping();
+        return shard.terms()
+                .filter(terms::equals)
+                .map(unchanged ->
+                        new PrimaryBeat(shard.replica().status().applied().value(), ships));
     }
 
     /** A primary with a fork has a successor already: another standby, or the shards of a split. */

@@ -20,7 +20,8 @@ import java.util.UUID;
 /** What a standby's leader answers to its primary and to an operator. Blocking. */
 record StandbyRequests(GuardDuties duties, AdminConnector connector) {
     Voted poll(GuardedShard shard, Ballot request) {
-        Optional<GuardTerms> known = termsOf(shard, request.id());
+        Optional<GuardTerms> known =
+                shard.termsInForce().filter(terms -> terms.id().equals(request.id()));
         Optional<GuardTerms> watching = known.filter(terms -> terms.stage() == GuardStage.WATCHING);
         watching.flatMap(terms -> duties.driver(shard, terms))
                 .ifPresent(driver -> request.beat().ifPresent(driver::heard));
@@ -31,17 +32,14 @@ record StandbyRequests(GuardDuties duties, AdminConnector connector) {
 
     /** Votes against a promotion unless one has begun, and returns the vote. */
     Vote release(GuardedShard shard, UUID id) {
-        Optional<GuardTerms> terms = termsOf(shard, id);
+        Optional<GuardTerms> terms =
+                shard.confirmedTerms().filter(known -> known.id().equals(id));
         if (terms.isEmpty()) {
             return Vote.MISSING;
         }
         GuardStage next = terms.get().stage().release();
         shard.advance(terms.get(), next);
         return next.vote();
-    }
-
-    private static Optional<GuardTerms> termsOf(GuardedShard shard, UUID id) {
-        return shard.confirmedTerms().filter(terms -> terms.id().equals(id));
     }
 
     /** Takes a new guard in place of any undecided one, after checking that this site reaches the arbiter. */

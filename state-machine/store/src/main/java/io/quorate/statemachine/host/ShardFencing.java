@@ -22,6 +22,11 @@ public interface ShardFencing {
     /** A linearizable read barrier that also passes on a standby and on a fenced primary. */
     CompletableFuture<Void> catchUp(Duration timeout);
 
+    /** Completes when a majority has confirmed that this replica leads. Unlike {@link #catchUp}, it waits for no entry to be applied. */
+    default CompletableFuture<Void> confirmLeader(Duration timeout) {
+        return catchUp(timeout);
+    }
+
     /** Returns the epoch in which this replica leads, once it has applied the entries of all earlier leaders. */
     default OptionalLong readyEpoch() {
         return OptionalLong.empty();

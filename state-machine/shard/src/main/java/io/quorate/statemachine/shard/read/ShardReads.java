@@ -214,6 +214,11 @@ public final class ShardReads {
                 .thenCompose(index -> state.appliedIndex().await(index, deadlineNanos));
     }
 
+    /** Completes when a majority has confirmed, after the call, that this replica leads. */
+    public CompletableFuture<Void> confirmLeader(long deadlineNanos) {
+        return bounded(relay.of(probe.join()), deadlineNanos).thenApply(index -> null);
+    }
+
     /** Only a replica that has caught up knows: the shard may have been promoted, or demoted, just before the read. */
     private void checkPrimary() {
         if (state.facts().standing().standby()) {

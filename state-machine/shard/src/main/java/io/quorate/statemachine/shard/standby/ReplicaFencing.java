@@ -65,6 +65,11 @@ public final class ReplicaFencing implements ShardFencing {
     }
 
     @Override
+    public CompletableFuture<Void> confirmLeader(Duration timeout) {
+        return reads.confirmLeader(System.nanoTime() + timeout.toNanos());
+    }
+
+    @Override
     public OptionalLong readyEpoch() {
         return readyEpoch.get();
     }
