@@ -59,7 +59,7 @@ import picocli.CommandLine.Spec;
         sortOptions = false,
         footer = {
             "  quorate bench compare --json compare.json --html compare.html",
-            "  quorate bench compare --ledger 2GiB --rounds 3 --distributions uniform,zipfian --until-compacted 6m",
+            "  quorate bench compare --ledger 2GiB --rounds 3 --distributions uniform,zipfian --until-compacted 10m",
             "  quorate bench compare --state-machines rocksdb --phases cold --cold 180s --svg cold.svg",
             "  quorate bench compare --systems raft,sofajraft --state-machines rocksdb --phases cold,one",
             "  quorate bench compare --state-machines rocksdb --phases cold,warm,256,one,reads,idle --rounds 3"
