@@ -23,8 +23,12 @@ import io.quorate.statemachine.cluster.status.LeaderChoice;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReplicatedLog;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Starvation;
+import io.quorate.wal.resource.Timeout;
 import io.quorate.wal.segment.EntryFrames;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -202,7 +206,28 @@ class ArchitectureTest {
                     .and(not(resideInAnyPackage(PURE)))
                     .and(not(resideInAPackage("io.quorate.statemachine.store")))
                     .and(not(belongToAnyOf(
-                            EntryFrames.class, QueryResult.class, LeaderChoice.class, AdminJson.IfSet.class))));
+                            Slowdown.class,
+                            Starvation.class,
+                            Timeout.class,
+                            EntryFrames.class,
+                            QueryResult.class,
+                            LeaderChoice.class,
+                            AdminJson.IfSet.class))));
+
+    @ArchTest
+    static final ArchRule onlyItsOwnerCodecsAndReportsReadTheSlowdown = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.quorate.wal.resource")
+            .and()
+            .haveNameNotMatching(".*\\.(CpuShortage|HeartbeatMessage|PacketCodec|LoadFindings|UsageMetrics)(\\$.*)?")
+            .should()
+            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                    "reads a shortage of CPU as a number",
+                    access -> access.getTargetOwner().isEquivalentTo(Slowdown.class)
+                                    && access.getName().equals("factor")
+                            || access.getTargetOwner().isEquivalentTo(CpuShortage.class)
+                                    && access.getName().equals("delayMillis")))
+            .because("a time that grows under load is a row of Timeout");
 
     @ArchTest
     static final ArchRule boundsOfWriterSessionsAreThoseOfTheFeatureLevelAndNoSetting = noClasses()

@@ -1,5 +1,7 @@
 package io.quorate.failover.detector;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.util.Arrays;
 
 /** Schedules the probes of the observer's own disk, one at a time, and sums them up. */
@@ -44,10 +46,14 @@ final class DiskHistory {
     }
 
     /** A failing disk is reported as soon as ever, but a probe in progress may be waiting for a processor. */
-    Vitals.Disk summary(long now, int patience) {
+    Vitals.Disk summary(long now, Slowdown slowdown) {
         long[] sorted = micros.clone();
         Arrays.sort(sorted);
         long waited = probing || !error.isEmpty() ? now - waitingSince : 0;
-        return new Vitals.Disk(sorted[WINDOW / 2], error.isEmpty() ? waited / patience : waited, error, full);
+        return new Vitals.Disk(
+                sorted[WINDOW / 2],
+                error.isEmpty() ? Timeout.HEALTH_CHECK.counted(waited, slowdown) : waited,
+                error,
+                full);
     }
 }

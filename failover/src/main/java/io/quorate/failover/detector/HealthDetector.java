@@ -3,6 +3,8 @@ package io.quorate.failover.detector;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,7 +50,7 @@ public final class HealthDetector {
     private Set<PeerId> voters;
     private Set<PeerId> metadataVoters = Set.of();
     private long rejoinedAt;
-    private int patience = 1;
+    private Slowdown slowdown = Slowdown.NONE;
 
     /** @param firstVersion a random positive number, so that versions of the list of replicas do not repeat after a restart */
     public HealthDetector(PeerId self, HealthSettings settings, long firstVersion, long clockMillis) {
@@ -87,9 +89,9 @@ public final class HealthDetector {
         voters = metadataVoters.isEmpty() ? nodes.keySet() : metadataVoters;
     }
 
-    /** Sets the factor by which the limits on answers and on the disk grow, because the observer's node is short of CPU. */
-    public void allowFor(int cpuPatience) {
-        patience = cpuPatience;
+    /** Sets the slowdown of the observer's node, with which the limits on answers and on the disk grow. */
+    public void allowFor(Slowdown own) {
+        slowdown = own;
     }
 
     /** Takes the end of a poll. */
@@ -106,13 +108,13 @@ public final class HealthDetector {
 
     /** Takes the end of a disk probe. */
     public void probed(ProbeResult result) {
-        disk.finishProbe(result, patience > 1);
+        disk.finishProbe(result, Timeout.HEALTH_CHECK.growsAt(slowdown));
     }
 
     /** Assesses all nodes and replicas, and says what to measure next. */
     public Step tick(long clockMillis) {
         long now = clock.advance(clockMillis);
-        nodes.values().forEach(node -> node.allowFor(patience, now));
+        nodes.values().forEach(node -> node.allowFor(slowdown, now));
         answerSelf(Vitals.INITIAL, now); // the observer counts towards the majority, on which its real vitals depend
         NodeRules rules = new NodeRules(settings, self, nodes.values(), voters, now);
         boolean majority = rules.reachesMajority();
@@ -121,7 +123,7 @@ public final class HealthDetector {
             rejoinedAt = now + settings.settleMillis();
         }
         PollResult.Answered answer =
-                answerSelf(new Vitals(disk.summary(now, patience), cutOff, rules.answering()), now);
+                answerSelf(new Vitals(disk.summary(now, slowdown), cutOff, rules.answering()), now);
 
         List<HealthEvent> events = new ArrayList<>();
         List<NodeAssessment> assessed = new ArrayList<>();
@@ -133,7 +135,7 @@ public final class HealthDetector {
                         node.peer(),
                         node.address(),
                         node.version(),
-                        Duration.ofMillis(patience * settings.pollTimeoutMillis())));
+                        Duration.ofMillis(Timeout.HEALTH_CHECK.of(settings.pollTimeoutMillis(), slowdown))));
             }
         }
         HealthReport report = new HealthReport(

@@ -1,6 +1,8 @@
 package io.quorate.failover.detector;
 
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -25,7 +27,7 @@ final class ObservedNode {
 
     private Optional<PollResult.Missed> miss = Optional.empty();
     private long refusals;
-    private int patience = 1;
+    private Slowdown slowdown = Slowdown.NONE;
     private OptionalLong suspectedSince = OptionalLong.empty();
     private Optional<Vitals> vitals = Optional.empty();
     private long version;
@@ -44,10 +46,10 @@ final class ObservedNode {
         suspectedSince = suspected ? OptionalLong.of(suspectedSince.orElse(now)) : OptionalLong.empty();
     }
 
-    /** More patience does not bring back a node that has been silent for longer than was allowed before. */
-    void allowFor(int cpuPatience, long now) {
-        if (cpuPatience < patience || !heard || isRecent(lastAnswer, now)) {
-            patience = cpuPatience;
+    /** A larger slowdown does not bring back a node that has been silent for longer than was allowed before. */
+    void allowFor(Slowdown own, long now) {
+        if (slowdown.max(own).equals(slowdown) || !heard || isRecent(lastAnswer, now)) {
+            slowdown = own;
         }
     }
 
@@ -103,9 +105,10 @@ final class ObservedNode {
 
     private boolean isRecent(long time, long now) {
         return now - time
-                <= patience
-                        * (settings.pollInterval().toMillis()
-                                + settings.toleratedPause().toMillis());
+                <= Timeout.HEALTH_CHECK.of(
+                        settings.pollInterval().toMillis()
+                                + settings.toleratedPause().toMillis(),
+                        slowdown);
     }
 
     /** Returns whether the node is out of reach beyond doubt. Refusals by a node that has answered before need no timer. */
@@ -114,12 +117,12 @@ final class ObservedNode {
             return true;
         }
         long limit = heard ? accrual.limitMillis() + settings.toleratedPause().toMillis() : settings.settleMillis();
-        return trustsTimers && now - lastAnswer > patience * limit;
+        return trustsTimers && now - lastAnswer > Timeout.HEALTH_CHECK.of(limit, slowdown);
     }
 
     /** Returns whether a suspicion has lasted longer than a refutation takes. */
     boolean staysSuspected(long now) {
-        return now - suspectedSince.orElse(now) > patience * settings.settleMillis();
+        return now - suspectedSince.orElse(now) > Timeout.HEALTH_CHECK.of(settings.settleMillis(), slowdown);
     }
 
     PollResult.Missed miss() {

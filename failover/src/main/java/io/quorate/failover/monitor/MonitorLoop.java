@@ -115,7 +115,7 @@ final class MonitorLoop implements PeerTransport.Receiver, AutoCloseable {
         List<PeerId> called = new ArrayList<>();
         callers.drainTo(called);
         called.forEach(caller -> detector.calledBy(caller, clockMillis()));
-        detector.allowFor(cpu.patience());
+        detector.allowFor(cpu.slowdown());
         HealthDetector.Step step = detector.tick(clockMillis());
         latest = Optional.of(step);
         for (HealthDetector.Poll poll : step.polls()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.failover.detector.VirtualObservers.Machine;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -267,7 +268,7 @@ class NodeDetectionTest {
     @Test
     void nodesThatAreShortOfCpuBlameNoNodeOrDiskButNoticeAKill() {
         for (Machine node : List.of(n1, n2, n3)) {
-            node.patience = 5;
+            node.slowdown = Slowdown.of(10);
             node.answerMillis = 4000;
         }
         n2.disk = new ProbeResult(4_000_000, "", false);

@@ -7,6 +7,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.Slowdown;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -93,7 +94,7 @@ final class VirtualObservers {
         boolean paused;
         boolean monitored = true;
         long clockOffset;
-        int patience = 1;
+        Slowdown slowdown = Slowdown.NONE;
         long answerMillis;
 
         private final PeerId id;
@@ -159,7 +160,7 @@ final class VirtualObservers {
         private void tick() {
             nextTick = now + detector.tickInterval().toMillis();
             detector.sampled(new LocalSample(addresses, replicas, suspected), now + clockOffset);
-            detector.allowFor(patience);
+            detector.allowFor(slowdown);
             latest = detector.tick(now + clockOffset);
             events.addAll(latest.events());
             latest.polls()

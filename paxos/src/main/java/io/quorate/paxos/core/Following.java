@@ -109,8 +109,13 @@ final class Following {
                 && context.isOverdue(unansweredSince.getAsLong(), context.settings.retryMillis(), leader);
     }
 
+    /** Returns true if this follower has all that its leader has said to be committed. */
+    boolean hasCaughtUp() {
+        return log.committed() >= announced;
+    }
+
     private boolean isWaiting() {
-        return inDoubt || log.committed() < announced || !context.reaches(leader);
+        return inDoubt || !hasCaughtUp() || !context.reaches(leader);
     }
 
     /** A voter that has deleted its log can take part in elections again only after one that the others have held without it. */

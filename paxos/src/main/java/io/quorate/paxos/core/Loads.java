@@ -2,6 +2,7 @@ package io.quorate.paxos.core;
 
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Timeout;
 import java.util.Map;
 
 /**
@@ -40,10 +41,10 @@ public record Loads(NodeLoad own, Map<PeerId, NodeLoad> peers) {
      * a retry, and grows with the slowdown. A long one ends a leadership or a campaign, and grows as the allowed silence does.
      */
     long extraMillis(long timeoutMillis, NodeLoad other, PaxosSettings settings) {
-        NodeLoad higher = own.max(other);
+        long election = settings.electionTimeoutMillis();
         long forCpu = timeoutMillis < 2 * settings.paceMillis()
-                ? (higher.slowdown() - 1) * timeoutMillis
-                : (higher.silentTimeouts() - 1) * settings.electionTimeoutMillis();
+                ? Timeout.RETRY.of(timeoutMillis, own.slowdown().max(other.slowdown())) - timeoutMillis
+                : own.allowedSilenceMillis(election, other) - election;
         return forCpu + WAITS_PER_NODE * (own.queueMillis() + other.queueMillis());
     }
 }

@@ -7,5 +7,7 @@ public enum PeerEvent {
     /** The peer is silent, does not hear this node, or its stream broke. */
     UNREACHABLE,
     /** The peer has restarted or closed a group, so it may no longer lead what it led. */
-    RESTARTED
+    RESTARTED,
+    /** The peer is reachable, but has had almost no CPU for some time, while this node had some to spare. This is repeated while it lasts. */
+    STARVED
 }

@@ -1,6 +1,8 @@
 package io.quorate.paxos.core;
 
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Starvation;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -28,7 +30,8 @@ public final class PeerLiveness {
     /** For how many timeouts a node reports a slowdown after it has fallen. */
     private static final int SLOWDOWN_TIMEOUTS = 10;
 
-    private static final class Link {
+    private final class Link {
+        final Starvation starvation = new Starvation(timeoutMillis);
         boolean watched;
         boolean heard;
         boolean reachable;
@@ -47,6 +50,7 @@ public final class PeerLiveness {
     private final long timeoutMillis;
     private final Output output;
     private NodeLoad load = NodeLoad.NONE;
+    private NodeLoad reported = NodeLoad.NONE;
     private long slowedAt;
     private long start;
     private long tickedAt;
@@ -86,11 +90,18 @@ public final class PeerLiveness {
         return links.keySet().stream().filter(peer -> links.get(peer).reachable).toList();
     }
 
-    /** Sets this node's load, which the next pings report. A slowdown is kept for some time, because the work comes in bursts. */
+    /**
+     * Sets this node's load, which the next pings report. A slowdown is kept for some time, because the work comes in bursts. The node
+     * says that it is starved only while it is, because that costs it its leaderships.
+     */
     public void setLoad(NodeLoad own) {
-        boolean keeps = own.slowdown() < load.slowdown() && tickedAt - slowedAt < SLOWDOWN_TIMEOUTS * timeoutMillis;
+        boolean fell = !own.slowdown().max(load.slowdown()).equals(own.slowdown());
+        boolean keeps = fell && tickedAt - slowedAt < SLOWDOWN_TIMEOUTS * timeoutMillis;
         slowedAt = keeps ? slowedAt : tickedAt;
         load = keeps ? new NodeLoad(own.queueMillis(), load.slowdown()) : own;
+        reported = own.slowdown().isStarved()
+                ? load
+                : new NodeLoad(own.queueMillis(), load.slowdown().belowStarved());
     }
 
     /** Returns the loads of this node and of its reachable peers, for {@link PaxosReplica#setLoads}. */
@@ -124,7 +135,7 @@ public final class PeerLiveness {
             ping(from, link);
         } else if (ping.watching() && !link.pinged) {
             // The peer pings more often, so its timeout is shorter. The answer asks for none in return.
-            output.ping(from, new Ping(start, true, false, load));
+            output.ping(from, new Ping(start, true, false, reported));
         }
         link.pinged &= news || !ping.watching();
     }
@@ -141,7 +152,7 @@ public final class PeerLiveness {
         }
         boolean repeats = link.brokeAt > tickedAt - timeoutMillis;
         link.brokeAt = tickedAt;
-        if (link.reachable && !repeats && load.max(link.load).slowdown() > 1) {
+        if (link.reachable && !repeats && load.max(link.load).slowdown().isShort()) {
             ping(peer, link);
         } else {
             link.heard = false;
@@ -161,10 +172,13 @@ public final class PeerLiveness {
         tickedAt = now;
         links.forEach((peer, link) -> {
             link.heardAt = Math.min(now, link.heardAt + pause);
-            if (link.heard
-                    && now - link.heardAt >= timeoutMillis * load.max(link.load).silentTimeouts()) {
+            if (link.heard && now - link.heardAt >= load.allowedSilenceMillis(timeoutMillis, link.load)) {
                 link.heard = false;
                 setReachable(peer, link, false);
+            }
+            if (link.starvation.observe(
+                    now, load.hasSpareCpu(), link.reachable ? link.load.slowdown() : Slowdown.NONE)) {
+                output.changed(peer, PeerEvent.STARVED);
             }
         });
         links.values().removeIf(link -> !link.watched && !link.heard);
@@ -180,7 +194,7 @@ public final class PeerLiveness {
 
     private void ping(PeerId peer, Link link) {
         link.pinged = true;
-        output.ping(peer, new Ping(start, link.heard, link.watched, load));
+        output.ping(peer, new Ping(start, link.heard, link.watched, reported));
     }
 
     private void setReachable(PeerId peer, Link link, boolean reachable) {

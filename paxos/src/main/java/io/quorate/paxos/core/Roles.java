@@ -219,6 +219,10 @@ final class Roles {
     }
 
     void peerChanged(PeerId peer, PeerEvent event) {
+        if (event == PeerEvent.STARVED) {
+            replaceIfLeader(peer);
+            return;
+        }
         if (event != PeerEvent.RESTARTED) {
             context.setReachable(peer, event == PeerEvent.REACHABLE);
         }
@@ -237,6 +241,20 @@ final class Roles {
             canvass.stopAwaiting(peer);
         } else if (log.configuration().member(peer).isPresent()) {
             canvass.retryNow();
+        }
+    }
+
+    /** The followers still hear a starved leader, and would support no canvass. If several campaign at once, the highest ballot wins. */
+    private void replaceIfLeader(PeerId starved) {
+        if (following != null
+                && following.leader.equals(starved)
+                && following.hasCaughtUp()
+                && canLead()
+                && log.configuration()
+                        .hasMajority(id -> !id.equals(starved)
+                                && context.reaches(id)
+                                && context.loads.of(id).hasSpareCpu())) {
+            beginCandidacy(false);
         }
     }
 

@@ -1,5 +1,8 @@
 package io.quorate.paxos.core;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
+
 /**
  * Keeps at most one tick for all groups in the queue of a node's event loops, and measures that queue by the tick's wait. While the node
  * is behind, ticks become rarer, because each costs an event for every active group. Times are milliseconds that never fall. Thread-safe.
@@ -17,17 +20,19 @@ public final class TickQueue {
 
     public TickQueue(long now, long tickMillis) {
         this.tickMillis = tickMillis;
-        this.queuedAt = now - NodeLoad.MAX_SLOWDOWN * tickMillis;
+        this.queuedAt = now - Timeout.TICK.of(tickMillis, Slowdown.MAX);
         this.ranAt = now;
     }
 
     /**
      * Returns true if the caller must now queue a tick, which calls {@link #ran} when it leaves the queue.
      *
-     * @param slowdown only one of so many ticks is due
+     * @param slowdown makes the ticks rarer
      */
-    public synchronized boolean offer(long now, int slowdown) {
-        if (queued || now - ranAt < lastWaitMillis || slowdown > 1 && now - queuedAt < slowdown * tickMillis) {
+    public synchronized boolean offer(long now, Slowdown slowdown) {
+        if (queued
+                || now - ranAt < lastWaitMillis
+                || slowdown.isShort() && now - queuedAt < Timeout.TICK.of(tickMillis, slowdown)) {
             return false;
         }
         queued = true;

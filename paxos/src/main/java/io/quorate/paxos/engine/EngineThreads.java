@@ -7,6 +7,7 @@ import io.quorate.wal.engine.RunningClock;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.Ticker;
+import io.quorate.wal.resource.Slowdown;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -81,7 +82,7 @@ final class EngineThreads {
      * @param many true if the tick is costly enough to be left out at times while CPU is short
      */
     void tickReplicas(Runnable replicas, boolean many) {
-        if (!ticks.offer(now(), many ? owner.cpu().slowdown() : 1)) {
+        if (!ticks.offer(now(), many ? owner.cpu().slowdown() : Slowdown.NONE)) {
             return;
         }
         try {

@@ -3,6 +3,7 @@ package io.quorate.paxos.engine;
 import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.resource.Timeout;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -17,8 +18,8 @@ final class WorkerPool implements Executor {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
     private static final int MAX_THREADS = 256;
 
-    /** A task may wait this many times for a processor before it counts as slow. More threads would only prolong those waits. */
-    private static final int WAITS_FOR_CPU = 16;
+    /** While CPU is short, a task may wait 16 times for a processor before it counts as slow. This is that time for each unit of slowdown. */
+    private static final long WAITS_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
     private final int threads;
     private final CpuShortage cpu;
@@ -55,7 +56,7 @@ final class WorkerPool implements Executor {
 
     /** Adapts the number of threads. One thread calls this every few milliseconds. */
     void resize(long nowNanos) {
-        long slowNanos = cpu.isShort() ? TimeUnit.MILLISECONDS.toNanos(WAITS_FOR_CPU * cpu.delayMillis()) : SLOW_NANOS;
+        long slowNanos = cpu.isShort() ? Timeout.SLOW_TASK.of(WAITS_NANOS, cpu.slowdown()) : SLOW_NANOS;
         int wanted = threads;
         for (long since : runningSince.values()) {
             if (nowNanos - since > slowNanos && wanted < Math.max(threads, MAX_THREADS)) {

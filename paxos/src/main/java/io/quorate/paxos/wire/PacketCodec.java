@@ -10,6 +10,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.Slowdown;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,10 @@ public final class PacketCodec {
         }
         List<Packet.Item> items = new ArrayList<>(packet.items());
         items.add(
-                0, new Packet.Item(NO_GROUP, new Message.Probe(new Ballot(0, load.slowdown(), 0), load.queueMillis())));
+                0,
+                new Packet.Item(
+                        NO_GROUP,
+                        new Message.Probe(new Ballot(0, load.slowdown().factor(), 0), load.queueMillis())));
         return items;
     }
 
@@ -82,8 +86,8 @@ public final class PacketCodec {
             return packet;
         }
         Ping ping = packet.ping().get();
-        NodeLoad load = new NodeLoad(report.number(), (int)
-                Math.min(NodeLoad.MAX_SLOWDOWN, report.ballot().round()));
+        NodeLoad load =
+                new NodeLoad(report.number(), Slowdown.of(report.ballot().round()));
         return new Packet(
                 packet.from(),
                 packet.fromAddress(),

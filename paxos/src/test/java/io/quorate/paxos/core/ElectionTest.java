@@ -2,9 +2,12 @@ package io.quorate.paxos.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.topology.PeerId;
 import io.quorate.wal.log.MembershipException.Fate;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.resource.Slowdown;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 class ElectionTest {
@@ -21,6 +24,49 @@ class ElectionTest {
         assertThat(group.leader().replica.view().epoch()).isEqualTo(2);
         group.commit("b");
         group.assertRunningNodesHave("a", "b");
+    }
+
+    /** Tells the other running nodes that node 0 is starved, and what they know of the loads. */
+    private void starveFirstNode(NodeLoad ofLastNode) {
+        PeerId starved = group.node(0).id();
+        NodeLoad load = new NodeLoad(0, Slowdown.MAX);
+        group.node(1)
+                .replica
+                .setLoads(new Loads(
+                        NodeLoad.NONE, Map.of(starved, load, group.node(2).id(), ofLastNode)));
+        group.node(1).replica.peerChanged(group.now, starved, PeerEvent.STARVED);
+        if (group.node(2).replica != null && ofLastNode.hasSpareCpu()) {
+            group.node(2).replica.setLoads(new Loads(ofLastNode, Map.of(starved, load)));
+            group.node(2).replica.peerChanged(group.now, starved, PeerEvent.STARVED);
+        }
+        group.settle();
+    }
+
+    @Test
+    void followersWithSpareCpuReplaceAStarvedLeaderOnceEvenIfBothCampaign() {
+        group.commit("a");
+        starveFirstNode(NodeLoad.NONE);
+        group.run(TIMEOUT);
+        ScriptedNode successor = group.leader();
+        starveFirstNode(NodeLoad.NONE);
+        group.runOut();
+
+        assertThat(group.leader()).isSameAs(successor).isNotSameAs(group.node(0));
+        assertThat(successor.replica.view().epoch()).isEqualTo(2);
+        group.commit("b");
+        group.assertRunningNodesHave("a", "b");
+    }
+
+    @Test
+    void aStarvedLeaderStaysUnlessAMajorityHasSpareCpu() {
+        starveFirstNode(new NodeLoad(0, Slowdown.of(2)));
+        starveFirstNode(new NodeLoad(TIMEOUT, Slowdown.NONE));
+        group.crash(group.node(2));
+        starveFirstNode(NodeLoad.NONE);
+        group.runOut();
+
+        assertThat(group.leader()).isSameAs(group.node(0));
+        assertThat(group.leader().replica.view().epoch()).isEqualTo(1);
     }
 
     @Test

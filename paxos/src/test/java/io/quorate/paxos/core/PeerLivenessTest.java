@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.topology.PeerId;
 import io.quorate.topology.Role;
+import io.quorate.wal.resource.Slowdown;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -56,20 +57,61 @@ class PeerLivenessTest {
     }
 
     @Test
-    void aPeerThatIsShortOfCpuMayBeSilentForLongerButNotPermanently() {
-        NodeLoad load = new NodeLoad(700, 3);
+    void whileBothNodesAreShortOfCpuAPeerMayBeSilentForLongerButNotPermanently() {
+        NodeLoad load = new NodeLoad(700, Slowdown.of(3));
         liveness.receive(0, PEER, new Ping(5, true, true, load));
+        liveness.setLoad(new NodeLoad(0, Slowdown.of(2)));
         tick(0, 9 * TIMEOUT - 10);
         assertThat(liveness.loads().peers()).containsOnlyKeys(PEER).containsValue(load);
 
         liveness.tick(9 * TIMEOUT);
         assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
-        assertThat(liveness.loads()).isEqualTo(Loads.NONE);
+        assertThat(liveness.loads().peers()).isEmpty();
+    }
+
+    @Test
+    void aNodeWithSpareCpuWaitsFourTimeoutsForTheSlowestPeer() {
+        liveness.receive(0, PEER, new Ping(5, true, true, new NodeLoad(60_000, Slowdown.MAX)));
+        tick(0, 4 * TIMEOUT - 10);
+        assertThat(liveness.reachable()).containsExactly(PEER);
+
+        liveness.tick(4 * TIMEOUT);
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.UNREACHABLE);
+    }
+
+    private void hearStarvedPeer(long from, long to) {
+        for (long now = from; now <= to; now += 10) {
+            liveness.receive(now, PEER, new Ping(5, true, true, new NodeLoad(0, Slowdown.MAX)));
+            liveness.tick(now);
+        }
+    }
+
+    @Test
+    void aStarvedPeerIsReportedOnlyByANodeWithSpareCpuAndStaysReachable() {
+        hearStarvedPeer(0, 4_000);
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.STARVED);
+
+        liveness.setLoad(new NodeLoad(0, Slowdown.of(2)));
+        hearStarvedPeer(4_010, 30_000);
+        liveness.setLoad(new NodeLoad(150, Slowdown.NONE));
+        hearStarvedPeer(30_010, 60_000);
+        assertThat(events).containsExactly(PeerEvent.REACHABLE, PeerEvent.STARVED);
+    }
+
+    @Test
+    void aNodeThatHasRecoveredNoLongerSaysThatItIsStarved() {
+        liveness.setLoad(new NodeLoad(0, Slowdown.MAX));
+        liveness.watch(PEER);
+        liveness.setLoad(NodeLoad.NONE);
+        liveness.tick(0);
+
+        assertThat(pings).extracting(ping -> ping.load().slowdown()).containsExactly(Slowdown.MAX, Slowdown.of(5));
+        assertThat(liveness.loads().own().slowdown()).isEqualTo(Slowdown.MAX);
     }
 
     @Test
     void theStreamToASlowPeerCountsAsBrokenOnlyIfTheNextAttemptFailsSoon() {
-        liveness.receive(0, PEER, new Ping(5, true, true, new NodeLoad(0, 30)));
+        liveness.receive(0, PEER, new Ping(5, true, true, new NodeLoad(0, Slowdown.of(30))));
         pings.clear();
         liveness.streamBroke(PEER);
         assertThat(pings).hasSize(1);
@@ -83,10 +125,10 @@ class PeerLivenessTest {
 
     @Test
     void aSlowdownIsReportedForTenTimeoutsAfterItsEnd() {
-        liveness.setLoad(new NodeLoad(700, 4));
+        liveness.setLoad(new NodeLoad(700, Slowdown.of(4)));
         tick(0, 10 * TIMEOUT - 10);
         liveness.setLoad(NodeLoad.NONE);
-        assertThat(liveness.loads().own()).isEqualTo(new NodeLoad(0, 4));
+        assertThat(liveness.loads().own()).isEqualTo(new NodeLoad(0, Slowdown.of(4)));
 
         liveness.tick(10 * TIMEOUT);
         liveness.setLoad(NodeLoad.NONE);

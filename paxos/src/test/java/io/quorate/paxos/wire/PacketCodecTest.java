@@ -12,6 +12,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.Slowdown;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
@@ -91,7 +92,7 @@ class PacketCodecTest {
                 items));
         Packet.Item forNoGroup = new Packet.Item(new UUID(0, 0), new Message.Probe(new Ballot(0, 4, 0), 700));
 
-        assertThat(encode.apply(new NodeLoad(700, 4), List.of()))
+        assertThat(encode.apply(new NodeLoad(700, Slowdown.of(4)), List.of()))
                 .isEqualTo(encode.apply(NodeLoad.NONE, List.of(forNoGroup)));
     }
 

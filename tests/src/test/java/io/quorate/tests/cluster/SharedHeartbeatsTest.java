@@ -13,9 +13,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -129,18 +131,26 @@ class SharedHeartbeatsTest {
             assertThat(heartbeats.shared).hasPositiveValue();
             appendToAll(cluster, shards);
 
-            assertThatASlowLeaderKeepsItsOffice(cluster, shards.get(0), heartbeats);
+            assertThatASlowLeaderStaysOnlyWhileItsFollowersAreSlowToo(cluster, shards.get(0), heartbeats);
         }
     }
 
-    /** Only the leader's node is short of CPU, so its followers must have learned that from it. */
-    private static void assertThatASlowLeaderKeepsItsOffice(
+    private static Future<?> makeWait(InProcessCluster cluster, String node, long waitMillis) {
+        ThreadOwner threads = cluster.host(node).shards().executors().threads();
+        return threads.timer("shortage", ThreadOwner.Stop.INTERRUPT)
+                .scheduleAtFixedRate(() -> threads.cpu().record(waitMillis), 0, 20, TimeUnit.MILLISECONDS);
+    }
+
+    /** The followers' own shortage would not outlast the silence, so they must have learned of the leader's. */
+    private static void assertThatASlowLeaderStaysOnlyWhileItsFollowersAreSlowToo(
             InProcessCluster cluster, ShardDescriptor shard, Heartbeats heartbeats) throws InterruptedException {
         String leader = cluster.awaitLeader(shard);
         long term = cluster.shard(leader, shard).status().epoch();
-        ThreadOwner threads = cluster.host(leader).shards().executors().threads();
-        threads.timer("shortage", ThreadOwner.Stop.INTERRUPT)
-                .scheduleAtFixedRate(() -> threads.cpu().record(60_000), 0, 20, TimeUnit.MILLISECONDS);
+        List<Future<?>> ofFollowers = Stream.of("n1", "n2", "n3")
+                .filter(node -> !node.equals(leader))
+                .<Future<?>>map(node -> makeWait(cluster, node, 50))
+                .toList();
+        makeWait(cluster, leader, 60_000);
         heartbeats.ownInAWhile(); // The followers draw their next timeouts meanwhile.
 
         heartbeats.drop(true);
@@ -149,6 +159,12 @@ class SharedHeartbeatsTest {
 
         appendToAll(cluster, List.of(shard));
         assertThat(cluster.leader(shard).status().epoch()).isEqualTo(term);
+
+        ofFollowers.forEach(shortage -> shortage.cancel(false));
+        Awaitility.await("followers with spare CPU replace the leader, although they hear it")
+                .atMost(PATIENCE)
+                .until(() -> !cluster.awaitLeader(shard).equals(leader));
+        appendToAll(cluster, List.of(shard));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.quorate.wal.engine;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.util.Arrays;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -12,9 +14,6 @@ import java.util.concurrent.TimeUnit;
  * the end of the run queue. A single long wait is a pause, for which there is {@link RunningClock}, and does not count here.
  */
 public final class CpuShortage {
-    /** The largest result of {@link #slowdown}. */
-    public static final int MAX_SLOWDOWN = 30;
-
     private static final long PERIOD_MILLIS = 250;
     private static final int SAMPLES = 16;
 
@@ -29,6 +28,7 @@ public final class CpuShortage {
     private int next;
 
     private volatile long delayMillis;
+    private volatile Slowdown slowdown = Slowdown.NONE;
 
     /** Samples until the timer is shut down. The timer must have no other work, because the probe delays it. */
     void start(ScheduledExecutorService timer) {
@@ -42,16 +42,17 @@ public final class CpuShortage {
         long[] sorted = waitsMillis.clone();
         Arrays.sort(sorted);
         delayMillis = sorted[SAMPLES - LONG_SAMPLES];
+        slowdown = Slowdown.of(delayMillis / TOLERATED_MILLIS);
     }
 
-    /** Returns how long a runnable thread has waited for a processor in the last few seconds. */
+    /** Returns how long a runnable thread has waited for a processor in the last few seconds. This is for reports only. */
     public long delayMillis() {
         return delayMillis;
     }
 
-    /** Returns the factor by which timeouts should grow, from 1 on a node with spare CPU to {@link #MAX_SLOWDOWN}. */
-    public int slowdown() {
-        return (int) Math.max(1, Math.min(MAX_SLOWDOWN, delayMillis / TOLERATED_MILLIS));
+    /** Returns the slowdown of this node, from which the rows of {@link Timeout} derive their lengths. */
+    public Slowdown slowdown() {
+        return slowdown;
     }
 
     /** Returns true if threads queue for the processors at all, so that work in the background takes time from requests. */
@@ -59,20 +60,9 @@ public final class CpuShortage {
         return delayMillis > 0;
     }
 
-    /** Returns true if the node is so short of CPU that ordinary timeouts would expire without a failure. */
+    /** Returns true if the node is so short of CPU that it should put off work which can wait. */
     public boolean isShort() {
-        return slowdown() > 1;
-    }
-
-    /** Returns the factor for limits of several seconds, after which code, a disk or a node is blamed. Those have room for a slight shortage. */
-    public int patience() {
-        return Math.max(1, slowdown() / 2);
-    }
-
-    /** Returns a timeout, in any unit, multiplied by the {@link #slowdown}. */
-    public long stretch(long timeout) {
-        int factor = slowdown();
-        return timeout > Long.MAX_VALUE / factor ? Long.MAX_VALUE : timeout * factor;
+        return slowdown.isShort();
     }
 
     private final class Probe implements Runnable {

@@ -1,5 +1,7 @@
 package io.quorate.wal.engine;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
 import java.lang.management.ThreadMXBean;
@@ -134,9 +136,9 @@ public final class ThreadWatch {
         return blocked;
     }
 
-    /** Makes only every {@code patience}-th check, because calls on a node that is short of CPU last longer without being blocked. */
-    public synchronized void check(int patience) {
-        if (++skipped >= patience) {
+    /** Leaves out some checks under a slowdown, because calls on a node that is short of CPU last longer without being blocked. */
+    public synchronized void check(Slowdown slowdown) {
+        if (++skipped >= Timeout.BLOCKED_CODE.of(1, slowdown)) {
             skipped = 0;
             check();
         }

@@ -2,6 +2,7 @@ package io.quorate.wal.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.resource.Slowdown;
 import org.junit.jupiter.api.Test;
 
 class CpuShortageTest {
@@ -18,7 +19,7 @@ class CpuShortageTest {
         record(100, 40);
 
         assertThat(cpu.isShort()).isFalse();
-        assertThat(cpu.stretch(2000)).isEqualTo(2000);
+        assertThat(cpu.slowdown()).isEqualTo(Slowdown.NONE);
     }
 
     @Test
@@ -45,17 +46,16 @@ class CpuShortageTest {
     void repeatedWaitsStretchTimeoutsUntilTheyEnd() {
         record(3, 200);
         assertThat(cpu.isShort()).isTrue();
-        assertThat(cpu.stretch(2000)).isEqualTo(16_000);
+        assertThat(cpu.slowdown()).isEqualTo(Slowdown.of(8));
 
         record(16, 0);
-        assertThat(cpu.slowdown()).isEqualTo(1);
+        assertThat(cpu.slowdown()).isEqualTo(Slowdown.NONE);
     }
 
     @Test
-    void theStretchHasABoundAndDoesNotOverflow() {
+    void theSlowdownHasABound() {
         record(16, 60_000);
 
-        assertThat(cpu.slowdown()).isEqualTo(CpuShortage.MAX_SLOWDOWN);
-        assertThat(cpu.stretch(Long.MAX_VALUE / 2)).isEqualTo(Long.MAX_VALUE);
+        assertThat(cpu.slowdown()).isEqualTo(Slowdown.MAX);
     }
 }

@@ -7,6 +7,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.ThreadWatch.Blocked;
 import io.quorate.wal.engine.Work.Pace;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -103,7 +104,7 @@ class ThreadWatchTest {
     void aPromptCallMayLastLongerWhileTheNodeIsShortOfCpu() {
         ThreadWatch.Call call = watch.begin(QUERY);
         for (int i = 0; i < 5 * ThreadWatch.PROMPT_CHECKS; i++) {
-            watch.check(5);
+            watch.check(Slowdown.of(10));
         }
         assertThat(watch.blocked()).isEmpty();
         assertThat(afterChecks(1)).hasSize(1);

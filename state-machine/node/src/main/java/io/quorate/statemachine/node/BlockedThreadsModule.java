@@ -33,7 +33,7 @@ final class BlockedThreadsModule implements NodeModule {
         PeriodicWork.onSharedInstants(
                 node.threads().timer(self + "-watch", Stop.INTERRUPT),
                 "the check for blocked threads",
-                () -> watches.forEach(watch -> watch.check(cpu.patience())),
+                () -> watches.forEach(watch -> watch.check(cpu.slowdown())),
                 ThreadWatch.PERIOD::toMillis);
         node.addFindingsToStatus(() -> findings(
                 self,

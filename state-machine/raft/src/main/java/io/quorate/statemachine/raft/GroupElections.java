@@ -13,7 +13,10 @@ import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.heartbeat.ReportedSlowdown;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Starvation;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 
 /** Decides when one replica gives up on its leader and campaigns. The node's timer owns {@link #tick}; all else is thread-safe. */
 final class GroupElections {
@@ -22,6 +25,7 @@ final class GroupElections {
     private final Campaign campaign;
     private final ElectionCrowd crowd;
     private final ReportedSlowdown leaderSlowdown;
+    private final Starvation starvation;
     private final ElectionTimes times;
     private final LeaderSilence silence;
     private final Resignation resignation;
@@ -37,7 +41,8 @@ final class GroupElections {
         this.campaign = campaign;
         this.crowd = crowd;
         this.leaderSlowdown = new ReportedSlowdown(node.times().longest());
-        this.times = node.times().alsoSlowedBy(this::othersSlowdown);
+        this.starvation = new Starvation(node.times().longest().toMillis());
+        this.times = node.times().slowedBy(this::slowdown);
         this.silence = new LeaderSilence(times, view::leaderSilenceMillis, System.nanoTime());
         this.resignation = new Resignation(view, group, node.peers());
         this.succession = new Succession(view, group, node.peers(), node.executors(), this::hasLost, this::succeed);
@@ -45,9 +50,12 @@ final class GroupElections {
     }
 
     /** A follower waits longer only for a slow leader, and not because some other node is slow. */
-    private int othersSlowdown() {
-        int followers = node.followersSlowdown().getAsInt();
-        return followers > 1 && view.leads() ? followers : leaderSlowdown.at(System.nanoTime());
+    private Slowdown slowdown() {
+        Slowdown own = node.times().slowdown().get();
+        Slowdown followers = node.followersSlowdown().get();
+        return followers.isShort() && view.leads()
+                ? own.max(followers)
+                : own.allowingFor(leaderSlowdown.at(System.nanoTime()));
     }
 
     PauseAwareTimeouts.Group timeouts() {
@@ -57,11 +65,11 @@ final class GroupElections {
 
     void leaderChanged() {
         wanted = false;
-        leaderSlowdown.set(1, System.nanoTime());
+        leaderSlowdown.set(Slowdown.NONE, System.nanoTime());
     }
 
     /** Notes what a shared heartbeat said of the leader's node. */
-    void leaderReported(long slowdown) {
+    void leaderReported(Slowdown slowdown) {
         leaderSlowdown.set(slowdown, System.nanoTime());
     }
 
@@ -80,7 +88,7 @@ final class GroupElections {
     /** Returns true if the next call is needed within a few milliseconds. */
     boolean tick(long nowNanos) {
         LeaderSilence.Verdict verdict = silence.check(nowNanos);
-        if (verdict == LeaderSilence.Verdict.TIMED_OUT) {
+        if (hasBegunToStarve(nowNanos) || verdict == LeaderSilence.Verdict.TIMED_OUT) {
             view.leader().map(Peer::address).ifPresent(this::nodeGone);
         } else if (verdict == LeaderSilence.Verdict.LATE) {
             resignation.ask(this::nodeGone);
@@ -88,7 +96,15 @@ final class GroupElections {
         return silence.isLate();
     }
 
-    /** The node at an address has ended, resigned or fallen silent. */
+    /** This is true only once for each starvation, because a succession goes on for as long as the leader is lost. */
+    private boolean hasBegunToStarve(long nowNanos) {
+        boolean known = starvation.isLasting();
+        long nowMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos);
+        boolean spareCpu = !node.times().slowdown().get().isShort();
+        return starvation.observe(nowMillis, spareCpu, leaderSlowdown.at(nowNanos)) && !known;
+    }
+
+    /** The node at an address has ended, resigned, fallen silent or is starved of CPU. */
     void nodeGone(String address) {
         if (view.leader().filter(leader -> leader.address().equals(address)).isPresent()) {
             crowd.succeed(succession.attemptAgainst(address));
@@ -96,7 +112,7 @@ final class GroupElections {
     }
 
     private boolean hasLost(String leader) {
-        return node.nodes().isGone(leader) || silence.isDistrusted() || resignation.isKnown();
+        return node.nodes().isGone(leader) || silence.isDistrusted() || resignation.isKnown() || starvation.isLasting();
     }
 
     /** The leader may have been heard again while the other voters were asked. */

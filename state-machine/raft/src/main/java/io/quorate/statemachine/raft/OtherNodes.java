@@ -13,6 +13,7 @@ import io.quorate.statemachine.shard.peer.PeerLinks;
 import io.quorate.statemachine.transport.PeerEvents;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Slowdown;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.RejectedExecutionException;
@@ -83,7 +84,7 @@ final class OtherNodes implements NodeWatch {
     }
 
     /** As {@link SharedHeartbeats#slowdown}. */
-    int slowdown() {
+    Slowdown slowdown() {
         return heartbeats.slowdown();
     }
 

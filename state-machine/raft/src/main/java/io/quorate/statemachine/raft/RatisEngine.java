@@ -43,6 +43,7 @@ import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.resource.Slowdown;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -119,7 +120,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         this.dialer = new RatisDialer(
                 host.addresses(),
                 address -> GrpcWiring.connectForRatis(address, config.tls()),
-                new VoteRequests(cpu::stretch, sync::mayLead));
+                new VoteRequests(cpu::slowdown, sync::mayLead));
         RatisSettings settings = config.raft();
         this.ticker = new Ticker(
                 host.executors().scheduler(),
@@ -228,7 +229,6 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     }
 
     private void eachSecond() {
-        log.debug("[{}] threads wait {} ms for a processor", config.self(), cpu.delayMillis());
         all().forEach(RatisGroup::adaptDivision);
         if (server.getLifeCycleState() == LifeCycle.State.RUNNING) {
             crowd.setGroups(all().count());
@@ -417,7 +417,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 .take(message, cpu.slowdown());
     }
 
-    private void leaderHeard(RaftGroupId group, long slowdown) {
+    private void leaderHeard(RaftGroupId group, Slowdown slowdown) {
         sync.leaderHeard(group);
         find(group.getUuid()).ifPresent(open -> open.elections().leaderReported(slowdown));
     }

@@ -39,6 +39,7 @@ import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.engine.Proposal;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.recovery.LogSalvage;
+import io.quorate.wal.resource.Slowdown;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -460,8 +461,8 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         view.open().ifPresent(division -> {
             UpdaterSignal.replace(division);
             RetryCaches.empty(division);
-            int slowdown = node.times().slowdown().getAsInt();
-            if (slowdown > 1) {
+            Slowdown slowdown = node.times().slowdown().get();
+            if (slowdown.isShort()) {
                 PauseAwareTimeouts.endFirstElection(division);
             }
             candidacy.check(() -> RatisThreads.isElecting(division.getThreadGroup()), slowdown);

@@ -16,6 +16,7 @@ import io.quorate.paxos.core.Vote;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.tests.simulation.VirtualProcess;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Slowdown;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,7 +88,7 @@ final class BusyNode implements PeerLiveness.Output {
         process.start();
         liveness = new PeerLiveness(
                 simulator.now(), simulator.random().nextLong(), settings.electionTimeoutMillis(), this);
-        liveness.setLoad(new NodeLoad(0, processor.slowdown()));
+        liveness.setLoad(new NodeLoad(0, Slowdown.of(processor.slowdown())));
         ticks = new TickQueue(simulator.now(), settings.tickMillis());
         cluster.stream().filter(other -> other != this).forEach(other -> liveness.watch(other.id));
         process.after(simulator.between(1, (int) settings.tickMillis()), this::tick);
@@ -136,10 +137,10 @@ final class BusyNode implements PeerLiveness.Output {
             }
         }
         runNetwork();
-        liveness.setLoad(new NodeLoad(ticks.delayMillis(now), processor.slowdown()));
+        liveness.setLoad(new NodeLoad(ticks.delayMillis(now), Slowdown.of(processor.slowdown())));
         liveness.tick(now);
         loads = liveness.loads();
-        if (ticks.offer(now, processor.slowdown())) {
+        if (ticks.offer(now, Slowdown.of(processor.slowdown()))) {
             post(0, () -> {
                 ticks.ran(simulator.now());
                 groups.forEach(Group::tick);

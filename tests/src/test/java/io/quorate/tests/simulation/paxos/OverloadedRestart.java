@@ -14,7 +14,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One seed: all nodes lose power, and restart on slow processors of different speeds. After the overload has ended, a leader fails. */
+/** One seed: all nodes lose power, and restart on slow processors of different speeds. After the overload has ended, a leader starves, and another fails. */
 public final class OverloadedRestart implements Consumer<Simulator> {
     /** What every run must keep. */
     enum Rule {
@@ -25,7 +25,9 @@ public final class OverloadedRestart implements Consumer<Simulator> {
         /** The restart takes at most twice as many messages as on fast processors. */
         FEW_MESSAGES,
         /** A leader that fails on a node with spare CPU is replaced within the election timeout and the pace. */
-        FAST_FAILOVER
+        FAST_FAILOVER,
+        /** Followers with spare CPU replace a leader that is starved, or that freezes after it was, within 7 s of its first report. */
+        STARVED_REPLACED
     }
 
     private static final int GROUPS = 40;
@@ -57,7 +59,27 @@ public final class OverloadedRestart implements Consumer<Simulator> {
 
         nodes.forEach(node -> node.setProcessor(Processor.FAST));
         simulator.runFor(4 * 60_000);
+        starveLeader(simulator, nodes);
         failOver(simulator, nodes);
+    }
+
+    private static void starveLeader(Simulator simulator, List<BusyNode> nodes) {
+        BusyNode starved =
+                nodes.stream().filter(node -> node.leads(0)).findFirst().orElseThrow();
+        boolean freezes = simulator.chance(0.5);
+        starved.setProcessor(new Processor(0, 0, freezes ? simulator.between(2, 30) : simulator.between(6, 30)));
+        simulator.runFor(TIMEOUT_MILLIS);
+        if (freezes) {
+            starved.process.pause();
+        }
+        List<BusyNode> others = nodes.stream().filter(node -> node != starved).toList();
+        RuleViolation.check(
+                await(simulator, 6_000, () -> leadAll(others)),
+                Rule.STARVED_REPLACED,
+                () -> "some groups have not replaced " + starved.id + ", which is " + (freezes ? "frozen" : "starved"));
+        starved.setProcessor(Processor.FAST);
+        starved.process.resume();
+        simulator.runFor(60_000);
     }
 
     private static List<BusyNode> create(Simulator simulator, int voters) {

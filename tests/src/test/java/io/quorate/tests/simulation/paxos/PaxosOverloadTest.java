@@ -19,7 +19,8 @@ class PaxosOverloadTest {
     private static final int SEEDS = 10;
     private static final Patch NO_EXTRA_TIME =
             ofCore("Context", "millis + loads.extraMillis(", "millis + 0 * loads.extraMillis(");
-    private static final Patch FIXED_SILENCE = ofCore("PeerLiveness", "* load.max(link.load).silentTimeouts()", "");
+    private static final Patch FIXED_SILENCE =
+            ofCore("PeerLiveness", "load.allowedSilenceMillis(timeoutMillis, link.load)", "timeoutMillis");
     private static final Patch EVERY_BREAK_COUNTS = ofCore("PeerLiveness", "link.reachable && !repeats", "false");
     private static final Patch NO_WAIT_FOR_RIVALS = ofCore("Canvass", "context.loads.own().queueMillis()", "0");
 
@@ -38,8 +39,8 @@ class PaxosOverloadTest {
                         private long lastMillis = Long.MIN_VALUE;
                         private long replicaTime() {
                             return lastMillis = Math.max(lastMillis, simulator.now() - skippedMillis);"""),
-                ofNode("if (ticks.offer(now, processor.slowdown())) {", """
-                        tickWaits = !ticks.offer(now, 1);
+                ofNode("if (ticks.offer(now, Slowdown.of(processor.slowdown()))) {", """
+                        tickWaits = !ticks.offer(now, Slowdown.NONE);
                         skippedMillis += tickWaits ? settings.tickMillis() * 3 / 4 : 0;
                         if (!tickWaits) {""")),
         LATE_PINGS_TAKEN_FOR_A_FAILURE(Rule.RECOVERS, FIXED_SILENCE),
@@ -50,6 +51,7 @@ class PaxosOverloadTest {
                         "Context",
                         "return millis + loads",
                         "return millis < settings.paceMillis() ? millis : millis + loads")),
+        STARVED_LEADER_KEPT(Rule.STARVED_REPLACED, ofCore("Roles", "replaceIfLeader(peer);", "")),
         SHORTAGE_NEVER_FORGOTTEN(
                 Rule.FAST_FAILOVER,
                 ofCore("PeerLiveness", "link.load = ping.load();", "link.load = link.load.max(ping.load());"));

@@ -20,6 +20,7 @@ import io.quorate.topology.quorum.VoterSets;
 import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +82,7 @@ public final class ShardReconciler {
     }
 
     private Duration stretched(Duration time) {
-        return time.multipliedBy(cpu.get().patience());
+        return Timeout.ADMIN_REPLY.of(time, cpu.get().slowdown());
     }
 
     /** One pass over all records. */

@@ -1,11 +1,13 @@
 package io.quorate.statemachine.raft.compat;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.ratis.server.DivisionProperties;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.TimeDuration;
@@ -51,14 +53,14 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     /**
      * What the timeouts of one group depend on.
      *
-     * @param slowdown the factor by which a shortage of CPU stretches them; the two times include it
+     * @param slowdown with which they grow; the two times include it
      * @param wanted whether a client waits for the group
      * @param firstCandidate asked once for each timeout without a leader: whether the other voters leave the election to this one
      */
     public record Group(
             LongSupplier trustMillis,
             LongSupplier longestMillis,
-            IntSupplier slowdown,
+            Supplier<Slowdown> slowdown,
             BooleanSupplier wanted,
             BooleanSupplier firstCandidate) {}
 
@@ -108,9 +110,9 @@ public final class PauseAwareTimeouts implements DivisionProperties {
         if (!Thread.holdsLock(division)) {
             return configured.minRpcTimeout();
         }
-        long bound = 4L
-                * configured.maxRpcTimeoutMs()
-                * (division.getInfo().isLeader() ? 1 : group.slowdown().getAsInt());
+        Slowdown slowdown =
+                division.getInfo().isLeader() ? Slowdown.NONE : group.slowdown().get();
+        long bound = Timeout.LEADER_SILENCE.of(4L * configured.maxRpcTimeoutMs(), slowdown);
         return millis(Math.min(group.trustMillis().getAsLong(), bound));
     }
 
@@ -121,7 +123,7 @@ public final class PauseAwareTimeouts implements DivisionProperties {
         }
         TimeoutRange next = RatisThreads.isTimingAFollower()
                 ? ofFollower()
-                : range.voting(group.slowdown().getAsInt(), crowd.spreadMillis());
+                : range.voting(group.slowdown().get(), crowd.spreadMillis());
         drawn.set(next);
         return next.minMillis();
     }
@@ -136,7 +138,7 @@ public final class PauseAwareTimeouts implements DivisionProperties {
         if (lacksLeader()) {
             crowd.awaitTurn(() -> turns.get() == turn && lacksLeader() || isSettling(), group.wanted(), first);
         }
-        int slowdown = group.slowdown().getAsInt();
+        Slowdown slowdown = group.slowdown().get();
         return lacksLeader() ? range.leaderless(slowdown, first) : range.following(slowdown, crowd.spreadMillis());
     }
 

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.raft.compat;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongUnaryOperator;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -22,17 +24,17 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
  * have to decline its election cannot win one, because each decline costs a term and a reopening of the group. It still sends pre-votes,
  * and ignores the grants: only the reply to a pre-vote tells a replica that it was removed while it was down.
  *
- * @param stretch returns the time that a request may take, given the configured one
+ * @param slowdown of this node
  * @param mayLead whether the sender of a request could accept its election
  */
-public record VoteRequests(LongUnaryOperator stretch, Predicate<RaftRpcRequestProto> mayLead)
+public record VoteRequests(Supplier<Slowdown> slowdown, Predicate<RaftRpcRequestProto> mayLead)
         implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         if (!method.equals(RaftServerProtocolServiceGrpc.getRequestVoteMethod())) {
             return next.newCall(method, options);
         }
-        long nanos = stretch.applyAsLong(options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS));
+        long nanos = Timeout.VOTES.of(options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS), slowdown.get());
         ClientCall<Q, A> call = next.newCall(method, options.withDeadlineAfter(nanos, TimeUnit.NANOSECONDS));
         return new SimpleForwardingClientCall<>(call) {
             private volatile boolean declines;

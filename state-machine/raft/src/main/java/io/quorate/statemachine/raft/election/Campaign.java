@@ -45,7 +45,10 @@ public final class Campaign {
         if (last.isEmpty()) {
             return;
         }
-        log.info("[{}] the leader {} has ended, resigned or fallen silent; campaigning", view.self(), leader);
+        log.info(
+                "[{}] the leader {} has ended, resigned or fallen silent, or is starved of CPU; campaigning",
+                view.self(),
+                leader);
         begin(leader, last.get().toProto());
     }
 

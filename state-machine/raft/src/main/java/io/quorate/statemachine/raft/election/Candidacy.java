@@ -1,6 +1,8 @@
 package io.quorate.statemachine.raft.election;
 
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
@@ -104,13 +106,13 @@ public final class Candidacy {
      * Reopens a candidate whose election has ended with an exception, as when its vote cannot be stored on a full disk. Ratis begins no
      * further one ({@code LeaderElection.runImpl}, 3.3.0). Call this about once a second.
      *
-     * @param slowdown of the node. During a shortage of CPU, the thread of an election can take many seconds to start
+     * @param slowdown of this node
      */
-    public synchronized void check(BooleanSupplier electionRuns, int slowdown) {
+    public synchronized void check(BooleanSupplier electionRuns, Slowdown slowdown) {
         boolean stuck = !abdicated && elections.isCandidate() && !electionRuns.getAsBoolean();
         checksWithoutElection = stuck ? checksWithoutElection + 1 : 0;
         reported &= stuck;
-        if (!reported && checksWithoutElection >= CHECKS_UNTIL_STUCK * slowdown) {
+        if (!reported && checksWithoutElection >= Timeout.STUCK_CANDIDATE.of(CHECKS_UNTIL_STUCK, slowdown)) {
             reported = true;
             log.warn(
                     "[{}] the replica is stuck as a candidate after a failed election; reopening the Raft group",

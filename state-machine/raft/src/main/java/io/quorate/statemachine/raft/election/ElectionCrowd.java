@@ -1,12 +1,13 @@
 package io.quorate.statemachine.raft.election;
 
 import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * Keeps the groups of a node from all electing at once. Each election starts several threads, and hundreds of them delay the votes and
@@ -26,15 +27,15 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
 
     private volatile long groups;
 
-    /** @param slowdown as {@link io.quorate.wal.engine.CpuShortage#slowdown} */
-    public ElectionCrowd(IntSupplier slowdown) {
+    /** @param slowdown of this node */
+    public ElectionCrowd(Supplier<Slowdown> slowdown) {
         this.successions = new ElectionTurns(FEW_GROUPS, Duration.ofSeconds(2), slowdown, new Random());
         this.leaderless = new ElectionTurns(LEADERLESS_AT_ONCE, Duration.ofSeconds(10), slowdown, new Random());
     }
 
     /** Returns a crowd for one group alone, which needs no calls of {@link #advance}. */
     public static ElectionCrowd none() {
-        return new ElectionCrowd(() -> 1);
+        return new ElectionCrowd(() -> Slowdown.NONE);
     }
 
     public void setGroups(long count) {

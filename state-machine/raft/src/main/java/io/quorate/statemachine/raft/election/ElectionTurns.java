@@ -1,10 +1,12 @@
 package io.quorate.statemachine.raft.election;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 
 /**
@@ -41,16 +43,16 @@ public final class ElectionTurns {
 
     private final int atOnce;
     private final long turnNanos;
-    private final IntSupplier slowdown;
+    private final Supplier<Slowdown> slowdown;
     private final RandomGenerator random;
     private boolean urgentIsNext = true;
     private boolean yielding;
 
     /**
      * @param turn after how long a group that finds no majority makes room for another
-     * @param slowdown as {@link io.quorate.wal.engine.CpuShortage#slowdown}
+     * @param slowdown of this node
      */
-    ElectionTurns(int atOnce, Duration turn, IntSupplier slowdown, RandomGenerator random) {
+    ElectionTurns(int atOnce, Duration turn, Supplier<Slowdown> slowdown, RandomGenerator random) {
         this.atOnce = atOnce;
         this.turnNanos = turn.toNanos();
         this.slowdown = slowdown;
@@ -70,7 +72,7 @@ public final class ElectionTurns {
 
     /** Ends the turns that have succeeded or expired, and begins the next ones. Returns true while any waits. */
     synchronized boolean advance(long nowNanos) {
-        long limit = turnNanos * slowdown.getAsInt();
+        long limit = Timeout.ELECTION_PERMIT.of(turnNanos, slowdown.get());
         running.removeIf(
                 turn -> nowNanos - turn.sinceNanos() >= limit || !turn.attempt().isNeeded());
         while (hasRoom() && isAnyWaiting()) {
@@ -90,7 +92,7 @@ public final class ElectionTurns {
     /** With fewer than half of the turns, a slow node spends most of its time on periodic work. */
     private boolean hasRoom() {
         int divisor = yielding ? 4 : 2;
-        return running.size() * (slowdown.getAsInt() > 1 ? divisor : 1) < atOnce;
+        return running.size() * (slowdown.get().isShort() ? divisor : 1) < atOnce;
     }
 
     private boolean isAnyWaiting() {

@@ -7,6 +7,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.GroupClosedException;
 import io.quorate.wal.engine.GroupVoters;
+import io.quorate.wal.resource.Timeout;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,7 @@ public final class Succession {
     /** Runs a task after a delay, which is longer while the node is short of CPU. */
     private void later(long millis, Runnable task) {
         try {
-            long delay = executors.threads().cpu().stretch(millis);
+            long delay = Timeout.RETRY.of(millis, executors.threads().cpu().slowdown());
             executors.scheduler().schedule(() -> work(task), delay, TimeUnit.MILLISECONDS);
         } catch (RejectedExecutionException closed) {
             log.debug("[{}] the host is closed", group, closed);

@@ -1,8 +1,10 @@
 package io.quorate.statemachine.raft.group;
 
 import io.quorate.wal.engine.RunningClock;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
-import java.util.function.IntSupplier;
+import java.util.function.Supplier;
 
 /**
  * How long this node lets others be silent. The limits in milliseconds grow with a shortage of CPU, and by the node's own recent pauses,
@@ -12,25 +14,29 @@ import java.util.function.IntSupplier;
  * @param overdue the silence after which a follower asks its leader whether it still leads
  * @param trust for how long after a leader's last message a voter refuses to help another voter replace it
  * @param longest after how long a follower replaces its leader at the latest, and a leader without a majority steps down
- * @param slowdown as {@link io.quorate.wal.engine.CpuShortage#slowdown}
+ * @param slowdown with which the limits grow
  */
 public record ElectionTimes(
-        Duration late, Duration overdue, Duration trust, Duration longest, RunningClock clock, IntSupplier slowdown) {
-    /** Returns these times for a group that also waits for another node, which may be slower than this one. */
-    public ElectionTimes alsoSlowedBy(IntSupplier other) {
-        return new ElectionTimes(
-                late, overdue, trust, longest, clock, () -> Math.max(slowdown.getAsInt(), other.getAsInt()));
+        Duration late,
+        Duration overdue,
+        Duration trust,
+        Duration longest,
+        RunningClock clock,
+        Supplier<Slowdown> slowdown) {
+    /** Returns these times for a group, whose slowdown also depends on its other members. */
+    public ElectionTimes slowedBy(Supplier<Slowdown> ofGroup) {
+        return new ElectionTimes(late, overdue, trust, longest, clock, ofGroup);
     }
 
     public long overdueMillis() {
-        return overdue.toMillis() * slowdown.getAsInt();
+        return Timeout.LEADER_SILENCE.of(overdue.toMillis(), slowdown.get());
     }
 
     public long trustMillis() {
-        return trust.toMillis() * slowdown.getAsInt() + clock.recentPauseMillis();
+        return Timeout.LEADER_SILENCE.of(trust.toMillis(), slowdown.get()) + clock.recentPauseMillis();
     }
 
     public long longestMillis() {
-        return longest.toMillis() * slowdown.getAsInt() + clock.recentPauseMillis();
+        return Timeout.LEADER_SILENCE.of(longest.toMillis(), slowdown.get()) + clock.recentPauseMillis();
     }
 }

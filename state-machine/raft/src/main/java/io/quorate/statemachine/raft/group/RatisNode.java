@@ -5,8 +5,8 @@ import io.quorate.statemachine.shard.NodeExecutors;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.statemachine.shard.peer.NodeWatch;
 import io.quorate.statemachine.shard.peer.PeerCalls;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
-import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.thirdparty.io.grpc.ClientInterceptor;
@@ -29,6 +29,6 @@ public record RatisNode(
         NodeWatch nodes,
         Duration sendDelay,
         ElectionTimes times,
-        IntSupplier followersSlowdown,
+        Supplier<Slowdown> followersSlowdown,
         Duration startPatience,
         ClientInterceptor entryTransport) {}

@@ -5,6 +5,7 @@ import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.Slowdown;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
 import java.util.List;
@@ -16,7 +17,7 @@ import java.util.stream.Stream;
  * {@code u8 version} and a bit for each group, in the same order, lowest first: whether its follower took it. One more bit says
  * that the node tolerates the longer period; earlier releases neither set nor read it.
  *
- * <p>A node that is short of CPU tells its {@linkplain io.quorate.wal.engine.CpuShortage#slowdown slowdown}. In a heartbeat, that is the
+ * <p>A node that is short of CPU tells its {@link Slowdown}. In a heartbeat, that is the
  * term of a last group with the id zero, which earlier releases take for a group that they lack. In an answer, it is the number in the five
  * bits after the last one above, and zero stands for none.
  */
@@ -34,33 +35,33 @@ public final class HeartbeatMessage {
     /** What one node says to another. */
     record Heartbeat(ClusterId cluster, List<Led> groups) {
         /** Returns this heartbeat with the sender's slowdown, if it has one. */
-        Heartbeat slowedBy(int slowdown) {
-            Stream<Led> last = slowdown > 1 ? Stream.of(new Led(SLOWDOWN, slowdown)) : Stream.empty();
+        Heartbeat slowedBy(Slowdown slowdown) {
+            Stream<Led> last = slowdown.isShort() ? Stream.of(new Led(SLOWDOWN, slowdown.factor())) : Stream.empty();
             return new Heartbeat(cluster, Stream.concat(groups.stream(), last).toList());
         }
 
-        long slowdown() {
+        Slowdown slowdown() {
             int last = groups.size() - 1;
             return last >= 0 && groups.get(last).group().equals(SLOWDOWN)
-                    ? groups.get(last).term()
-                    : 1;
+                    ? Slowdown.of(groups.get(last).term())
+                    : Slowdown.NONE;
         }
 
         boolean isPatient(BitSet answer) {
             return answer.get(groups.size());
         }
 
-        int slowdownIn(BitSet answer) {
+        Slowdown slowdownIn(BitSet answer) {
             long[] bits = answer.get(groups.size() + 1, groups.size() + 1 + SLOWDOWN_BITS)
                     .toLongArray();
-            return bits.length == 0 ? 1 : (int) bits[0];
+            return bits.length == 0 ? Slowdown.NONE : Slowdown.of(bits[0]);
         }
 
         /** Adds what the receiver says of itself to the bits of the groups. */
-        void completeAnswer(BitSet taken, boolean patient, int slowdown) {
+        void completeAnswer(BitSet taken, boolean patient, Slowdown slowdown) {
             taken.set(groups.size(), patient);
-            for (int bit = 0; slowdown > 1 && bit < SLOWDOWN_BITS; bit++) {
-                taken.set(groups.size() + 1 + bit, (slowdown >> bit & 1) != 0);
+            for (int bit = 0; slowdown.isShort() && bit < SLOWDOWN_BITS; bit++) {
+                taken.set(groups.size() + 1 + bit, (slowdown.factor() >> bit & 1) != 0);
             }
         }
     }

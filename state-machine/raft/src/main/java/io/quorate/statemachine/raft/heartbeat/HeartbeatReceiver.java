@@ -4,10 +4,11 @@ import io.quorate.statemachine.raft.compat.ElectionTimeout;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.resource.Slowdown;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.UUID;
-import java.util.function.ObjLongConsumer;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -19,7 +20,7 @@ public final class HeartbeatReceiver {
     private final ClusterId cluster;
     private final Supplier<RaftServer> server;
     private final Predicate<UUID> started;
-    private final ObjLongConsumer<RaftGroupId> heard;
+    private final BiConsumer<RaftGroupId, Slowdown> heard;
     private final boolean patient;
 
     /**
@@ -31,7 +32,7 @@ public final class HeartbeatReceiver {
             ClusterId cluster,
             Supplier<RaftServer> server,
             Predicate<UUID> started,
-            ObjLongConsumer<RaftGroupId> heard,
+            BiConsumer<RaftGroupId, Slowdown> heard,
             boolean patient) {
         this.started = started;
         this.patient = patient;
@@ -46,7 +47,7 @@ public final class HeartbeatReceiver {
      * @param slowdown of this node
      * @throws io.quorate.wal.log.CorruptFormatException if it is no heartbeat
      */
-    public byte[] take(byte[] message, int slowdown) {
+    public byte[] take(byte[] message, Slowdown slowdown) {
         Heartbeat heartbeat = HeartbeatMessage.decode(message);
         BitSet taken = new BitSet();
         if (heartbeat.cluster().equals(cluster)) {

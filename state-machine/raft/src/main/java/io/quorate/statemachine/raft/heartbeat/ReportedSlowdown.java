@@ -1,16 +1,17 @@
 package io.quorate.statemachine.raft.heartbeat;
 
-import io.quorate.wal.engine.CpuShortage;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
 
 /**
- * What another node last said of its {@linkplain CpuShortage#slowdown slowdown}. A report holds for one timeout that it has stretched, so a
+ * What another node last said of its {@link Slowdown}. A report holds for one timeout that it has stretched, so a
  * node that falls silent is not excused for ever. Thread-safe.
  */
 public final class ReportedSlowdown {
-    private record Report(int slowdown, long untilNanos) {}
+    private record Report(Slowdown slowdown, long untilNanos) {}
 
-    private static final Report NONE = new Report(1, 0);
+    private static final Report NONE = new Report(Slowdown.NONE, 0);
 
     private final long timeoutNanos;
     private volatile Report last = NONE;
@@ -19,14 +20,15 @@ public final class ReportedSlowdown {
         this.timeoutNanos = timeout.toNanos();
     }
 
-    /** Replaces the last report. A value out of range counts as the nearest one in it. */
-    public void set(long slowdown, long nowNanos) {
-        int bounded = (int) Math.max(1, Math.min(slowdown, CpuShortage.MAX_SLOWDOWN));
-        last = bounded == 1 ? NONE : new Report(bounded, nowNanos + bounded * timeoutNanos);
+    /** Replaces the last report. */
+    public void set(Slowdown slowdown, long nowNanos) {
+        last = slowdown.isShort()
+                ? new Report(slowdown, nowNanos + Timeout.LEADER_SILENCE.of(timeoutNanos, slowdown))
+                : NONE;
     }
 
-    public int at(long nowNanos) {
+    public Slowdown at(long nowNanos) {
         Report report = last;
-        return nowNanos - report.untilNanos() < 0 ? report.slowdown() : 1;
+        return nowNanos - report.untilNanos() < 0 ? report.slowdown() : Slowdown.NONE;
     }
 }

@@ -4,6 +4,8 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.engine.CpuShortage;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -94,7 +96,7 @@ public final class SharedHeartbeats {
     private final Map<String, ReportedSlowdown> reports = new ConcurrentHashMap<>();
 
     /** The largest of the reports, as of the last {@link #look}. */
-    private volatile int followersSlowdown = 1;
+    private volatile Slowdown followersSlowdown = Slowdown.NONE;
 
     private volatile boolean relaxed;
 
@@ -125,14 +127,14 @@ public final class SharedHeartbeats {
     }
 
     /** Returns the slowdown of this node or of its followers' nodes, whichever is larger. */
-    public int slowdown() {
-        return Math.max(cpu.slowdown(), followersSlowdown);
+    public Slowdown slowdown() {
+        return cpu.slowdown().max(followersSlowdown);
     }
 
     /** Returns the least time between two heartbeats that a shortage of CPU demands, or zero. */
     public long slowSpacingMillis() {
-        int slowdown = slowdown();
-        return slowdown > 1 ? 2 * slowdown * dueMillis : 0;
+        Slowdown slowdown = slowdown();
+        return slowdown.isShort() ? Timeout.HEARTBEAT.of(2 * dueMillis, slowdown) : 0;
     }
 
     /** Returns whether this node leads so many followers that their senders must not poll. */
@@ -165,7 +167,7 @@ public final class SharedHeartbeats {
     public void look() {
         Map<String, List<Follower>> quiet = new HashMap<>();
         Set<String> nodes = new HashSet<>();
-        boolean slow = slowdown() > 1;
+        boolean slow = slowdown().isShort();
         boolean busy = slow || isBusy();
         int idle = 0;
         for (Follower follower : followers) {
@@ -194,10 +196,8 @@ public final class SharedHeartbeats {
         busyFollowers = followers.size() - idle;
         reports.keySet().retainAll(nodes);
         long now = System.nanoTime();
-        followersSlowdown = reports.values().stream()
-                .mapToInt(report -> report.at(now))
-                .max()
-                .orElse(1);
+        followersSlowdown =
+                reports.values().stream().map(report -> report.at(now)).reduce(Slowdown.NONE, Slowdown::max);
         patientNodes.retainAll(nodes);
         relaxed = patient && patientNodes.containsAll(nodes);
         sent.values().removeIf(CompletableFuture::isDone);
@@ -235,7 +235,7 @@ public final class SharedHeartbeats {
                 })
                 .exceptionally(failure -> {
                     patientNodes.remove(address);
-                    if (slowdown() == 1) { // Otherwise one late message would be replaced by hundreds.
+                    if (!slowdown().isShort()) { // Otherwise one late message would be replaced by hundreds.
                         quiet.forEach(SharedHeartbeats::refuse);
                     }
                     log.debug("{} took no heartbeat", address, failure);

@@ -3,6 +3,8 @@ package io.quorate.statemachine.raft.replication;
 import io.quorate.statemachine.raft.compat.RatisDialer;
 import io.quorate.statemachine.transport.PeerEvents;
 import io.quorate.topology.PeerId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
@@ -185,10 +187,10 @@ final class EntryStream {
     }
 
     /** Stops waiting for overdue replies. The next heartbeat then finds out what the follower has. */
-    synchronized void expire(long nowNanos, int slowdown) {
+    synchronized void expire(long nowNanos, Slowdown slowdown) {
         for (Iterator<Request> requests = pending.values().iterator(); requests.hasNext(); ) {
             Request request = requests.next();
-            if (nowNanos - request.sentNanos() > timeoutNanos * slowdown) {
+            if (nowNanos - request.sentNanos() > Timeout.PEER_REPLY.of(timeoutNanos, slowdown)) {
                 requests.remove();
                 request.latency().stop();
                 metrics.onRequestTimeout(followerId, false);

@@ -8,6 +8,8 @@ import io.quorate.statemachine.raft.heartbeat.SharedHeartbeats;
 import io.quorate.statemachine.shard.address.AddressBook;
 import io.quorate.topology.Peer;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -72,7 +74,7 @@ public final class PromptAppenders implements RpcType {
         /** A request of this size is not made cheaper by more entries; and who is far behind gets no others, so is never held back. */
         private static final int LARGE_BYTES = 256 << 10;
 
-        private static final TimeDuration CROWDED_POLL = TimeDuration.valueOf(100, TimeUnit.MILLISECONDS);
+        private static final long CROWDED_POLL_MILLIS = 100;
 
         /** The most that one may have. */
         private final long requestBytes;
@@ -418,9 +420,9 @@ public final class PromptAppenders implements RpcType {
         /** Ratis polls at this interval until its stream is ready, and otherwise every millisecond, which starves the thread that readies it. */
         @Override
         protected TimeDuration getWaitTimeMin() {
-            int slowdown = heartbeats.slowdown();
-            return heartbeats.isCrowded() || slowdown > 1
-                    ? CROWDED_POLL.multiply(Math.max(1, slowdown / 2))
+            Slowdown slowdown = heartbeats.slowdown();
+            return heartbeats.isCrowded() || slowdown.isShort()
+                    ? TimeDuration.valueOf(Timeout.SENDER_POLL.of(CROWDED_POLL_MILLIS, slowdown), TimeUnit.MILLISECONDS)
                     : super.getWaitTimeMin();
         }
 
@@ -449,10 +451,14 @@ public final class PromptAppenders implements RpcType {
                     && spacing.millis(this::awaitsAnswer) > 0
                     && !isQuiet()) { // Lost entries must not wait for the next heartbeat.
                 findLostEntries();
-                return Math.min(super.getWaitTimeMs(), heartbeats.dueMillis() * heartbeats.slowdown());
+                return Math.min(super.getWaitTimeMs(), stretched(heartbeats.dueMillis()));
             }
 
-            return wait > 0 && isQuiet() ? Math.max(wait, SLEEP_MILLIS * heartbeats.slowdown()) : wait;
+            return wait > 0 && isQuiet() ? Math.max(wait, stretched(SLEEP_MILLIS)) : wait;
+        }
+
+        private long stretched(long heartbeatMillis) {
+            return Timeout.HEARTBEAT.of(heartbeatMillis, heartbeats.slowdown());
         }
 
         @Override
@@ -481,7 +487,7 @@ public final class PromptAppenders implements RpcType {
 
         @Override
         public boolean isQuiet() {
-            boolean quiet = isRunning() && lacksNothing() && ownSilenceMillis() < OWN_MILLIS * heartbeats.slowdown();
+            boolean quiet = isRunning() && lacksNothing() && ownSilenceMillis() < stretched(OWN_MILLIS);
             if (quiet) {
                 quietNanos = System.nanoTime();
             }

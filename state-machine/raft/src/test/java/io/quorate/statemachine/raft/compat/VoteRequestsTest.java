@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.compat;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.resource.Slowdown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -58,7 +59,7 @@ class VoteRequestsTest {
 
     @Test
     void aSlowNodeWaitsLongerForAVote() {
-        ask(new VoteRequests(nanos -> 10 * nanos, request -> true));
+        ask(new VoteRequests(() -> Slowdown.of(10), request -> true));
 
         assertThat(sent).hasSize(1);
         assertThat(opened.get(0).getDeadline().timeRemaining(TimeUnit.HOURS)).isBetween(9L, 10L);
@@ -66,7 +67,7 @@ class VoteRequestsTest {
 
     @Test
     void aReplicaThatMustNotLeadAsksForNoVote() {
-        assertThatThrownBy(() -> ask(new VoteRequests(nanos -> nanos, request -> false)))
+        assertThatThrownBy(() -> ask(new VoteRequests(() -> Slowdown.NONE, request -> false)))
                 .isInstanceOf(StatusRuntimeException.class);
 
         assertThat(sent).isEmpty();

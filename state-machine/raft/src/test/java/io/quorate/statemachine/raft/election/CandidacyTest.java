@@ -3,6 +3,7 @@ package io.quorate.statemachine.raft.election;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.Slowdown;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -105,23 +106,23 @@ class CandidacyTest {
     @Test
     void aCandidateWithoutAnElectionIsReopenedOnceUnlessItMustNotCampaign() {
         candidate = true;
-        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> second % 2 == 0, 1));
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> second % 2 == 0, Slowdown.NONE));
         candidacy.abdicate();
-        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false, 1));
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false, Slowdown.NONE));
         assertThat(reopened).isZero();
 
         candidacy.campaignAgain();
-        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false, 1));
+        IntStream.range(0, 10).forEach(second -> candidacy.check(() -> false, Slowdown.NONE));
         assertThat(reopened).isEqualTo(1);
     }
 
     @Test
     void aCandidateWhoseElectionIsSlowToStartIsNotReopened() {
         candidate = true;
-        IntStream.range(0, 20).forEach(second -> candidacy.check(() -> false, 10));
+        IntStream.range(0, 20).forEach(second -> candidacy.check(() -> false, Slowdown.of(10)));
         assertThat(reopened).isZero();
 
-        IntStream.range(0, 2).forEach(second -> candidacy.check(() -> false, 1));
+        IntStream.range(0, 2).forEach(second -> candidacy.check(() -> false, Slowdown.NONE));
         assertThat(reopened).as("after the shortage of CPU has ended").isEqualTo(1);
     }
 }

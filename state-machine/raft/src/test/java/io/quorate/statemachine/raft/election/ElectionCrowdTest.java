@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class ElectionCrowdTest {
-    private final ElectionCrowd crowd = new ElectionCrowd(() -> 1);
+    private final ElectionCrowd crowd = new ElectionCrowd(() -> Slowdown.NONE);
 
     private void takeAllTurns(BooleanSupplier lacksLeader) {
         crowd.setGroups(1_000);
@@ -92,7 +93,7 @@ class ElectionCrowdTest {
 
     @Test
     void groupsThatClientsWaitForGetEveryOtherTurn() {
-        ElectionTurns turns = new ElectionTurns(1, Duration.ofNanos(1), () -> 1, new Random(1));
+        ElectionTurns turns = new ElectionTurns(1, Duration.ofNanos(1), () -> Slowdown.NONE, new Random(1));
         List<String> begun = new ArrayList<>();
         for (String name : List.of("running", "a", "b", "c", "urgent-1", "urgent-2")) {
             turns.add(new Hopeless(name, name.startsWith("urgent"), begun), 0);

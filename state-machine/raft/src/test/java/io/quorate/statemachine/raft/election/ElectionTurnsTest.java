@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +18,7 @@ class ElectionTurnsTest {
     private int slowdown = 1;
     private final Set<Integer> leftToOthers = new HashSet<>();
     private final ElectionTurns turns =
-            new ElectionTurns(AT_ONCE, Duration.ofNanos(TURN_NANOS), () -> slowdown, new Random(1));
+            new ElectionTurns(AT_ONCE, Duration.ofNanos(TURN_NANOS), () -> Slowdown.of(slowdown), new Random(1));
     private final List<Integer> begun = new ArrayList<>();
     private final Set<Integer> led = new HashSet<>();
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.wal.engine.RunningClock;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,7 +24,7 @@ class LeaderSilenceTest {
                     Duration.ofMillis(1_350),
                     Duration.ofSeconds(2),
                     clock,
-                    () -> slowdown),
+                    () -> Slowdown.of(slowdown)),
             () -> now - heardAt,
             0);
 

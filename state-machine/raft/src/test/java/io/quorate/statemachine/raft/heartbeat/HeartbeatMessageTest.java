@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
-import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.Slowdown;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -74,19 +74,19 @@ class HeartbeatMessageTest {
 
     @Test
     void aSlowdownTravelsBothWaysWithoutMovingWhatEarlierReleasesRead() {
-        assertThat(HEARTBEAT.slowedBy(1)).isEqualTo(HEARTBEAT);
-        assertThat(HEARTBEAT.slowdown()).isOne();
-        Heartbeat slow = HeartbeatMessage.decode(HeartbeatMessage.encode(HEARTBEAT.slowedBy(7)));
-        assertThat(slow.slowdown()).isEqualTo(7);
+        assertThat(HEARTBEAT.slowedBy(Slowdown.of(1))).isEqualTo(HEARTBEAT);
+        assertThat(HEARTBEAT.slowdown()).isEqualTo(Slowdown.NONE);
+        Heartbeat slow = HeartbeatMessage.decode(HeartbeatMessage.encode(HEARTBEAT.slowedBy(Slowdown.of(7))));
+        assertThat(slow.slowdown()).isEqualTo(Slowdown.of(7));
         assertThat(slow.groups()).startsWith(HEARTBEAT.groups().toArray(Led[]::new));
 
         BitSet earlier = BitSet.valueOf(new long[] {0b1001});
         assertThat(slow.isPatient(earlier)).isTrue();
-        assertThat(slow.slowdownIn(earlier)).isOne();
+        assertThat(slow.slowdownIn(earlier)).isEqualTo(Slowdown.NONE);
 
         BitSet answer = BitSet.valueOf(new long[] {0b1});
-        slow.completeAnswer(answer, true, CpuShortage.MAX_SLOWDOWN);
+        slow.completeAnswer(answer, true, Slowdown.MAX);
         assertThat(answer.get(0, 4)).isEqualTo(earlier);
-        assertThat(slow.slowdownIn(answer)).isEqualTo(CpuShortage.MAX_SLOWDOWN);
+        assertThat(slow.slowdownIn(answer)).isEqualTo(Slowdown.MAX);
     }
 }

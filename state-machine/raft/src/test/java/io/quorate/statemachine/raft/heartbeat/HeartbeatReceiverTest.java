@@ -6,6 +6,7 @@ import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Heartbeat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.statemachine.raft.node.RaftNode;
 import io.quorate.topology.ClusterId;
+import io.quorate.wal.resource.Slowdown;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -86,7 +87,7 @@ class HeartbeatReceiverTest {
     private boolean takes(RaftNode node, ClusterId cluster, UUID id, long term) {
         byte[] heartbeat = HeartbeatMessage.encode(new Heartbeat(cluster, List.of(new Led(id, term))));
         byte[] answer = new HeartbeatReceiver(CLUSTER, node::server, group -> true, (group, slowdown) -> {}, false)
-                .take(heartbeat, 1);
+                .take(heartbeat, Slowdown.NONE);
         return HeartbeatMessage.decodeAnswer(answer).get(0);
     }
 

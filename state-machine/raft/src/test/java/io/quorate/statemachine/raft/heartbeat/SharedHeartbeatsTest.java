@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.raft.heartbeat.HeartbeatMessage.Led;
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.engine.CpuShortage;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -274,7 +275,7 @@ class SharedHeartbeatsTest {
         heartbeats.look();
         sent.get(0).answer(0, 6); // Bit 6 stands for a slowdown of 16.
         heartbeats.look();
-        assertThat(heartbeats.slowdown()).isEqualTo(16);
+        assertThat(heartbeats.slowdown()).isEqualTo(Slowdown.of(16));
         assertThat(heartbeats.slowSpacingMillis()).isEqualTo(32 * heartbeats.dueMillis());
         assertThat(sent.get(1).groups()).as("it claims no slowdown of its own").containsExactly(slow.led());
 

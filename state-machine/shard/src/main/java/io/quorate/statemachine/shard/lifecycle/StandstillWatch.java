@@ -6,6 +6,7 @@ import io.quorate.statemachine.shard.health.ProgressWatch.Standstill;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.topology.Role;
 import io.quorate.wal.engine.LogProgress;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -52,9 +53,9 @@ final class StandstillWatch {
                 Math.min(extent.committed(), extent.logged()),
                 shard.state().appliedIndex().value());
         backlog = seen.committed() > seen.applied();
-        int patience = shard.node().executors().threads().cpu().patience();
+        Slowdown slowdown = shard.node().executors().threads().cpu().slowdown();
         Optional<ProgressWatch.Finding> now =
-                shard.isClosed() ? Optional.empty() : progress.look(nowNanos, seen, patience);
+                shard.isClosed() ? Optional.empty() : progress.look(nowNanos, seen, slowdown);
         Optional<ProgressWatch.Finding> before = health.standsStill(now);
         Optional<Standstill> what = now.map(ProgressWatch.Finding::what);
         String name = shard.node().self() + "/" + shard.descriptor().shard();

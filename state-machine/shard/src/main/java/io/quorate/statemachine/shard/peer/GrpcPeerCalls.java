@@ -12,6 +12,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.resource.Timeout;
 import io.quorate.wal.segment.EntryFrames;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -148,7 +149,7 @@ public final class GrpcPeerCalls implements PeerCalls, IdentityWatch.Greeter, Au
     }
 
     private Duration stretched(Duration within) {
-        return within.multipliedBy(cpu.slowdown());
+        return Timeout.PEER_REPLY.of(within, cpu.slowdown());
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.shard.health;
 
+import io.quorate.wal.resource.Slowdown;
+import io.quorate.wal.resource.Timeout;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -47,12 +49,14 @@ public final class ProgressWatch {
 
     /** Empty if both move, or have nothing to do. */
     public Optional<Finding> look(long nowNanos, Progress now) {
-        return look(nowNanos, now, 1);
+        return look(nowNanos, now, Slowdown.NONE);
     }
 
-    /** The same on a node that may be short of CPU, where the time since the last call is divided by {@code patience}. */
-    public Optional<Finding> look(long nowNanos, Progress now, int patience) {
-        long step = looked ? Math.min(nowNanos - lastNanos, LONGEST_STEP.toNanos()) / patience : 0;
+    /** The same on a node that may be short of CPU, where only a part of the time since the last call counts. */
+    public Optional<Finding> look(long nowNanos, Progress now, Slowdown slowdown) {
+        long step = looked
+                ? Timeout.BLOCKED_CODE.counted(Math.min(nowNanos - lastNanos, LONGEST_STEP.toNanos()), slowdown)
+                : 0;
         looked = true;
         lastNanos = nowNanos;
         boolean logStands = log.isTooLong(step, now.flushed(), now.logged());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.shard.health.ProgressWatch.Finding;
 import io.quorate.statemachine.shard.health.ProgressWatch.Progress;
 import io.quorate.statemachine.shard.health.ProgressWatch.Standstill;
+import io.quorate.wal.resource.Slowdown;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -86,11 +87,11 @@ class ProgressWatchTest {
     void aNodeThatIsShortOfCpuIsBlamedLaterButStillBlamed() {
         Progress waiting = new Progress(9, 9, 9, 7);
         for (; seconds <= 50; seconds++) {
-            assertThat(watch.look(Duration.ofSeconds(seconds).toNanos(), waiting, 5))
+            assertThat(watch.look(Duration.ofSeconds(seconds).toNanos(), waiting, Slowdown.of(10)))
                     .isEmpty();
         }
 
-        assertThat(watch.look(Duration.ofSeconds(seconds).toNanos(), waiting, 5))
+        assertThat(watch.look(Duration.ofSeconds(seconds).toNanos(), waiting, Slowdown.of(10)))
                 .isPresent();
     }
 }
