@@ -6,6 +6,7 @@ import io.quorate.cli.process.JavaProcessSpec;
 import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.client.ClientConfig;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.net.StartingPort;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.topology.NodeId;
@@ -173,7 +174,7 @@ public final class NodeProcesses implements AutoCloseable {
         process(node).awaitStarted(() -> canConnect(hosts.apply(node), port(node)), START);
     }
 
-    /** Whether a server listens on this loopback port. */
+    /** Whether a server listens on this loopback port, and is not a node that is still starting. */
     public static boolean canConnect(int port) {
         return canConnect("127.0.0.1", port);
     }
@@ -181,10 +182,10 @@ public final class NodeProcesses implements AutoCloseable {
     public static boolean canConnect(String host, int port) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
-            return true;
         } catch (IOException notYet) {
             return false;
         }
+        return !StartingPort.isAt(host + ":" + port);
     }
 
     public ChildProcess process(int node) {

@@ -27,7 +27,7 @@ final class RepeatedCall<T> {
     private long startNanos;
 
     /** An answer, or the reason why there is none. */
-    record Reply<T>(Optional<T> value, String failure, boolean timedOut, long atNanos) {}
+    record Reply<T>(Optional<T> value, String failure, boolean timedOut, boolean starting, long atNanos) {}
 
     RepeatedCall(Executor threads, LongSupplier nanos) {
         this.threads = threads;
@@ -50,6 +50,7 @@ final class RepeatedCall<T> {
                                 ? ""
                                 : String.valueOf(Completions.cause(failure).getMessage()),
                         failure != null && AdminClient.isTimeout(failure),
+                        failure != null && AdminClient.isStarting(failure),
                         nanos.getAsLong())));
     }
 
@@ -58,7 +59,7 @@ final class RepeatedCall<T> {
         long now = nanos.getAsLong();
         long elapsed = now - startNanos;
         Reply<T> fallback = previous.filter(reply -> elapsed < SILENT_NANOS)
-                .orElseGet(() -> new Reply<>(Optional.empty(), "it has not answered for 2 s", true, now));
+                .orElseGet(() -> new Reply<>(Optional.empty(), "it has not answered for 2 s", true, false, now));
         long wait = (previous.isPresent() ? WAIT_NANOS : SILENT_NANOS) - elapsed;
         return call.orElseThrow()
                 .copy()

@@ -173,7 +173,8 @@ final class TopologySurvey implements AutoCloseable {
             if (reply.value().isPresent()) {
                 answers.put(address, reply.value().get());
             } else {
-                silent.add(new Census.Silent(address, reply.failure(), false, Optional.empty(), reply.timedOut()));
+                silent.add(new Census.Silent(
+                        address, reply.failure(), false, Optional.empty(), reply.timedOut(), reply.starting()));
             }
             metadata = reply.value()
                     .flatMap(NodeStatus::metadata)

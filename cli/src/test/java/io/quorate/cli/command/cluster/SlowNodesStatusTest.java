@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
@@ -72,6 +73,23 @@ class SlowNodesStatusTest {
         assertThat(summary.messages(Code.METADATA_UNAVAILABLE, Code.NODE_STARTING, Code.NODE_DOWN))
                 .hasSize(3);
         assertThat(advisedCommands(summary)).isEmpty();
+    }
+
+    @Test
+    void nodesThatTakeNoCallsYetShowAsStartingAndNotAsDown() {
+        StatusSummary majority = ofTwoShards(
+                up(1, replica("meta", 1, 0), replica("orders", 1, 0)),
+                down(2).put("starting", true),
+                down(3).put("starting", true));
+        StatusSummary all =
+                of(Optional.empty(), Optional.empty(), down(1).put("starting", true), down(2).put("starting", true));
+
+        for (StatusSummary summary : List.of(majority, all)) {
+            assertThat(summary.messages(Code.NODE_STARTING)).hasSize(2);
+            assertThat(summary.messages(Code.NODE_DOWN)).isEmpty();
+            assertThat(advisedCommands(summary)).isEmpty();
+            assertThat(summary.exitCode()).isEqualTo(ExitCode.UNAVAILABLE);
+        }
     }
 
     /** Returns the status of an overloaded n1, whose monitor has had no answer from the other nodes for some time. */

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.concurrent.PeriodicWork;
+import io.quorate.statemachine.net.StartingPort;
 import io.quorate.statemachine.net.frames.Delivery;
 import io.quorate.statemachine.net.frames.FramePort;
 import io.quorate.statemachine.raft.compat.AbsentReplicas;
@@ -98,6 +99,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
     private final GroupResources resources;
     private final CheckpointService checkpoints;
     private final DivisionThreads divisionThreads;
+    private final StartingPort starting;
 
     /** The revision of the address book at the last tick. */
     private long addressRevision;
@@ -159,6 +161,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 nodes::slowdown,
                 settings.startPatience(),
                 frames.dialer(Delivery.OWN_THREAD));
+        this.starting = new StartingPort(
+                GrpcWiring.listenAddress(config.address()),
+                host.threads(),
+                config.self().node() + "-starting");
+        frames.beforeBind(starting::close);
     }
 
     private RaftServer server() {
@@ -442,6 +449,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public void close() throws IOException {
+        starting.close();
         if (server == null) {
             divisionThreads.release();
             return;

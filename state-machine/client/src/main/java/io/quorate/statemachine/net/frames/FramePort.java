@@ -44,6 +44,7 @@ public final class FramePort implements AutoCloseable {
     private final FrameThreads threads = new FrameThreads();
     private final Map<String, Delivery> methods = new ConcurrentHashMap<>();
     private final Map<String, ServedStream<?, ?>> tickets = new ConcurrentHashMap<>();
+    private volatile Runnable beforeBind = () -> {};
 
     /** @param enabled false to keep all streams on gRPC */
     public FramePort(boolean enabled, Optional<Contexts> tls) {
@@ -85,11 +86,17 @@ public final class FramePort implements AutoCloseable {
         };
     }
 
+    /** Sets what runs right before the server binds its port. */
+    public void beforeBind(Runnable task) {
+        beforeBind = task;
+    }
+
     /** Takes over a server's port. Call this last: an interceptor that is added later would not see the messages in frames. */
     public NettyServerBuilder install(NettyServerBuilder server, int maxMessageBytes) {
         server.bossEventLoopGroup(threads.shared())
                 .workerEventLoopGroup(threads.shared())
                 .channelFactory(() -> {
+                    beforeBind.run();
                     NioServerSocketChannel port = new NioServerSocketChannel();
                     if (enabled) {
                         port.pipeline().addLast(new PortSplitter(this::accept));

@@ -8,8 +8,10 @@ import io.quorate.statemachine.access.AccessToken;
 import io.quorate.statemachine.access.PermissionDeniedException;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.net.ConnectionProblem;
 import io.quorate.statemachine.net.QuorateMethods;
+import io.quorate.statemachine.net.StartingPort;
 import io.quorate.statemachine.raft.NodeChannels;
 import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.service.AdminException;
@@ -21,6 +23,8 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
+import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -137,6 +141,9 @@ public final class AdminClient implements AutoCloseable {
             }
             channels.reconnect(address);
             ConnectionProblem problem = ConnectionProblem.of(e.getStatus(), watch.sent);
+            if (!watch.sent && !problem.settings() && mayHaveConnected(e.getStatus()) && StartingPort.isAt(address)) {
+                throw new AdminException(UNREACHABLE, "node at " + address + " is starting", new NodeStarting(e));
+            }
             String error = problem.settings() ? WRONG_SETTINGS : watch.sent ? NO_ANSWER : UNREACHABLE;
             throw new AdminException(
                     error, "node at " + address + " does not answer '" + operation + "': " + problem.text(), e);
@@ -147,6 +154,26 @@ public final class AdminClient implements AutoCloseable {
     /** Returns whether a call failed because its time ran out, rather than because its connection was refused or broke. */
     public static boolean isTimeout(Throwable failure) {
         return Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
+    }
+
+    /** Returns whether a call failed because its node is starting, and takes no calls yet. */
+    public static boolean isStarting(Throwable failure) {
+        return Completions.cause(failure).getCause() instanceof NodeStarting;
+    }
+
+    private static boolean mayHaveConnected(Status status) {
+        Throwable cause = status.getCause();
+        return status.getCode() != Status.Code.DEADLINE_EXCEEDED
+                && !(cause instanceof ConnectException || cause instanceof NoRouteToHostException);
+    }
+
+    /** Marks the failure of a connection to a {@link StartingPort}. */
+    private static final class NodeStarting extends Exception {
+        private static final long serialVersionUID = 1;
+
+        NodeStarting(StatusRuntimeException failure) {
+            super(failure);
+        }
     }
 
     private static Bytes contentOf(AdminReply reply) {

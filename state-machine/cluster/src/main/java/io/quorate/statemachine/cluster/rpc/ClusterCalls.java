@@ -309,7 +309,8 @@ public final class ClusterCalls implements AutoCloseable {
                         failure.getMessage(),
                         failure.error().equals(PermissionDeniedException.ERROR),
                         binding.foreignAt(address).filter(its -> failure.error().equals(AdminBinding.WRONG_CLUSTER)),
-                        AdminClient.isTimeout(failure))));
+                        AdminClient.isTimeout(failure),
+                        AdminClient.isStarting(failure))));
         return new Census(walk.statuses(), silent, nodes, shards);
     }
 

@@ -20,16 +20,17 @@ public record Census(
         List<Silent> silent,
         Optional<List<NodeRecord>> registered,
         Optional<List<ShardRecord>> shards) {
-    /** A node that gave no status. It may have {@code denied} the caller, belong to another {@code cluster}, or have {@code timedOut}. */
+    /** A node that gave no status. It may have {@code denied} the caller, belong to another {@code cluster}, have {@code timedOut}, or be {@code starting}. */
     public record Silent(
             String address,
             String error,
             @IfSet boolean denied,
             Optional<ClusterId> cluster,
-            @IfSet boolean timedOut) {
-        /** Describes a node whose call has failed otherwise than by a timeout. */
+            @IfSet boolean timedOut,
+            @IfSet boolean starting) {
+        /** Describes a node whose call has failed otherwise than by a timeout, and that is not starting. */
         public Silent(String address, String error, boolean denied, Optional<ClusterId> cluster) {
-            this(address, error, denied, cluster, false);
+            this(address, error, denied, cluster, false, false);
         }
     }
 

@@ -99,16 +99,16 @@ final class ClusterJudge {
 
     ClusterStatus judge() {
         if (cluster.isEmpty() && census.registered().isEmpty()) {
-            ClusterFinding only = census.answers().isEmpty()
+            List<ClusterFinding> only = census.answers().isEmpty()
                     ? slow.totalSilence()
-                    : census.nodes().stream()
+                    : List.of(census.nodes().stream()
                             .flatMap(node -> node.findings().stream())
                             .map(ClusterFinding::from)
                             .filter(reported -> reported.code() == Code.NO_CLUSTER)
                             .findFirst()
                             .orElse(new ClusterFinding(
-                                    Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet"));
-            return new ClusterStatus(cluster, List.of(), List.of(), monitor, List.of(only));
+                                    Code.NO_CLUSTER, "", "", "the nodes are part of no cluster yet")));
+            return new ClusterStatus(cluster, List.of(), List.of(), monitor, only);
         }
         if (!hasMetadata) {
             findings.add(slow.unavailableMetadata(Optional.of(ShardId.METADATA.value())

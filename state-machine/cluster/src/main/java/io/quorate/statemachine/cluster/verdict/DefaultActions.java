@@ -139,9 +139,7 @@ final class DefaultActions {
             case NODE_DOWN ->
                 List.of(
                         start(node),
-                        run("nodes", "replace", node, "{address}")
-                                .explained(
-                                        "A starting node may not answer for minutes. If it is permanently lost, replace it."));
+                        run("nodes", "replace", node, "{address}").explained("If it is permanently lost, replace it."));
             case NODE_NOT_SERVING ->
                 List.of(
                         run("repair")

@@ -31,7 +31,14 @@ public final class SlowNodes {
     /** The addresses whose status came too late, although there is a sign that their nodes run. */
     private final Set<String> late;
 
+    /** The addresses of the nodes that are starting, and give no status yet. */
+    private final Set<String> opening;
+
     SlowNodes(Census census) {
+        this.opening = census.silent().stream()
+                .filter(Census.Silent::starting)
+                .map(Census.Silent::address)
+                .collect(Collectors.toCollection(TreeSet::new));
         this.onlyTimeouts =
                 !census.silent().isEmpty() && census.silent().stream().allMatch(Census.Silent::timedOut);
         this.overloaded = reporting(census, Code.NODE_OVERLOADED);
@@ -83,17 +90,23 @@ public final class SlowNodes {
         return starting.contains(node);
     }
 
-    /** Returns the finding for a cluster in which no node answers. */
-    ClusterFinding totalSilence() {
+    /** Returns the findings for a cluster in which no node gives a status. */
+    List<ClusterFinding> totalSilence() {
+        if (!opening.isEmpty()) {
+            return Stream.concat(
+                            Stream.of(unavailableMetadata(Optional.empty())),
+                            opening.stream().map(SlowNodes::openingNode))
+                    .toList();
+        }
         String message =
                 onlyTimeouts ? "no node answers in time; they may be overloaded, paused or cut off" : "no node answers";
         ClusterFinding finding = new ClusterFinding(Code.METADATA_UNAVAILABLE, "", "", message);
-        return onlyTimeouts ? finding.withActions(DefaultActions.ofTimeouts()) : finding;
+        return List.of(onlyTimeouts ? finding.withActions(DefaultActions.ofTimeouts()) : finding);
     }
 
     /** @param metadata empty if no node that answers reports a replica of it */
     ClusterFinding unavailableMetadata(Optional<ShardCondition> metadata) {
-        boolean waits = metadata.map(this::delay).orElse(!starting.isEmpty() || !late.isEmpty());
+        boolean waits = metadata.map(this::delay).orElse(!starting.isEmpty() || !opening.isEmpty() || !late.isEmpty());
         String hint =
                 metadata.isPresent() || waits ? "" : ": no node that answers holds it; add one that does to --server";
         ClusterFinding finding =
@@ -106,12 +119,19 @@ public final class SlowNodes {
                 : finding;
     }
 
-    /** Returns the finding for a silent node, if it is only late. */
+    /** Returns the finding for a silent node, if it is only starting or late. */
     Optional<ClusterFinding> lateNode(String name, String address) {
+        if (opening.contains(address)) {
+            return Optional.of(openingNode(name));
+        }
         return Optional.of(address)
                 .filter(late::contains)
                 .map(any -> new ClusterFinding(
                         Code.NODE_DOWN, name, "", name + " does not answer in time", DefaultActions.ofLateNode()));
+    }
+
+    private static ClusterFinding openingNode(String name) {
+        return new ClusterFinding(Code.NODE_STARTING, name, "", name + " is starting, and takes no calls yet");
     }
 
     /** Returns whether a shard takes no writes only because it waits for slow nodes. */
@@ -143,8 +163,9 @@ public final class SlowNodes {
     }
 
     private boolean hidesReplica(Member member) {
+        String address = member.peer().address();
         return isStarting(member.node())
-                || !member.nodeAnswers() && late.contains(member.peer().address());
+                || !member.nodeAnswers() && (late.contains(address) || opening.contains(address));
     }
 
     /** Returns whether a shard has enough voters that work or will work, and some of them are on slow nodes. */
@@ -189,8 +210,9 @@ public final class SlowNodes {
         if (!overloaded.isEmpty()) {
             causes.add("overloaded: " + String.join(", ", overloaded));
         }
-        if (!starting.isEmpty()) {
-            causes.add("starting: " + String.join(", ", starting));
+        if (!starting.isEmpty() || !opening.isEmpty()) {
+            causes.add("starting: "
+                    + Stream.concat(starting.stream(), opening.stream()).collect(Collectors.joining(", ")));
         }
         if (!late.isEmpty()) {
             causes.add("answering late: " + String.join(", ", new TreeSet<>(late)));
