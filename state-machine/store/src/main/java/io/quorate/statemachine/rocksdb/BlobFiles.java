@@ -58,6 +58,7 @@ final class BlobFiles {
     private final Lock collecting = new ReentrantLock();
     // Guarded by the lock.
     private double collectedShare;
+    private boolean forcesCollection = true;
     private int startingLevel;
 
     /** Owned by the thread that writes. The first write checks, because an opening resets the options. */
@@ -149,15 +150,20 @@ final class BlobFiles {
         }
     }
 
-    /** Collects no file while under a third of the bytes are garbage, and then more and more of the oldest, up to all at two thirds. */
-    void adjustCollection() throws RocksDBException {
+    /**
+     * Collects no file while under a third of the bytes are garbage, and then more and more of the oldest, up to all at two thirds. If their
+     * live values do not fit, it collects only as many as do, and only in compactions that run anyway.
+     */
+    void adjustCollection(long roomBytes) throws RocksDBException {
         if (!collecting.tryLock()) {
             return; // A checkpoint must not wait for a whole compaction, which adjusts it afterwards.
         }
         try {
             placeNewValues();
             largeBytes.set(0);
-            collect(Math.max(0, Math.min(1, 3.0 * garbageBytes() / Math.max(1, sizeBytes()) - 1)));
+            double wanted = Math.max(0, Math.min(1, 3.0 * garbageBytes() / Math.max(1, sizeBytes()) - 1));
+            double fitting = (double) Math.max(0, roomBytes) / Math.max(1, sizeBytes() - garbageBytes());
+            collect(Math.min(wanted, fitting), wanted <= fitting);
         } finally {
             collecting.unlock();
         }
@@ -197,19 +203,19 @@ final class BlobFiles {
         if ((areAThirdOfTheStore() || arePiledUp()) && tableBytes() <= budgetBytes || check.favorsCompaction()) {
             collecting.lock();
             try {
-                collect(0);
+                collect(0, true);
                 compact();
                 long garbage = garbageBytes();
                 boolean pays = 4 * garbage > sizeBytes() + tableBytes() || arePiledUp();
                 if (pays && sizeBytes() - garbage + 2 * tableBytes() <= budgetBytes) {
                     startAt(0);
-                    collect(1);
+                    collect(1, true);
                     compact();
                 }
             } finally {
                 collecting.unlock();
             }
-            adjustCollection();
+            adjustCollection(budgetBytes);
         }
         filesAfterReclaim = files();
     }
@@ -223,14 +229,16 @@ final class BlobFiles {
         }
     }
 
-    private void collect(double share) throws RocksDBException {
-        if (share != collectedShare) {
+    /** @param forcing whether garbage alone may start a compaction */
+    private void collect(double share, boolean forcing) throws RocksDBException {
+        if (share != collectedShare || forcing != forcesCollection) {
             db.setOptions(MutableColumnFamilyOptions.builder()
                     .setEnableBlobGarbageCollection(share > 0)
                     .setBlobGarbageCollectionAgeCutoff(share)
-                    .setBlobGarbageCollectionForceThreshold(FORCING_GARBAGE_SHARE)
+                    .setBlobGarbageCollectionForceThreshold(forcing ? FORCING_GARBAGE_SHARE : 1)
                     .build());
             collectedShare = share;
+            forcesCollection = forcing;
         }
     }
 }

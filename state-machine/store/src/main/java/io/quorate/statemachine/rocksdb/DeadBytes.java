@@ -33,7 +33,7 @@ final class DeadBytes {
     private final Sampler shortValues = new Sampler();
     private final AtomicBoolean asked = new AtomicBoolean();
 
-    /** The share of the tables that deleted ranges took, and the sum of each one's share times the size of its rows. Guarded by this. */
+    /** The share of the tables that deleted ranges took, and the sum of each one's share times the size of its rows, if they are blobs. Guarded by this. */
     private double rangeShare;
 
     private double rangeBytesPerRow;
@@ -85,7 +85,7 @@ final class DeadBytes {
     /** Notes a deleted range. Its size is worked out later, because the sums over all tables take a while. */
     synchronized void beforeDeletion(double shareOfTables, long rowBytes) {
         rangeShare += shareOfTables;
-        rangeBytesPerRow += shareOfTables * rowBytes;
+        rangeBytesPerRow += rowBytes < BlobFiles.MIN_VALUE_BYTES ? 0 : shareOfTables * rowBytes;
         rangeLeastBytes += rowBytes;
     }
 

@@ -468,7 +468,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             pace.update(this);
             shaper.flushedEarly();
             finishCompactionsWhileQuiet();
-            database.blobs().adjustCollection();
+            database.blobs().adjustCollection(freeDiskBytes() / 2);
             awaitWholeState();
             try {
                 checkNotFailed();

@@ -69,6 +69,7 @@ final class SharedMemory implements AutoCloseable {
     private final boolean directTables;
     private final WriteBufferBudget budget;
     private final BlockCache blocks;
+    private final ShapeRoom shapeRoom = new ShapeRoom();
     private final Optional<RowCache> rows;
     private final BatchHeap batchHeap;
     /** Holds nothing: what memtables take is charged to it. */
@@ -139,6 +140,10 @@ final class SharedMemory implements AutoCloseable {
 
     BlockCache blocks() {
         return blocks;
+    }
+
+    ShapeRoom shapeRoom() {
+        return shapeRoom;
     }
 
     Optional<RowCache> rows() {

@@ -46,7 +46,7 @@ record StoreShape(int mergedTables, long memtableBytes) {
      * Returns the shape for a load, which is this one unless another is clearly better.
      *
      * @param bufferBytes the most that one flush writes
-     * @param freeBytes the free space on the disk
+     * @param freeBytes the free space on the disk that other stores do not need
      */
     StoreShape next(Load load, long stateBytes, long bufferBytes, long freeBytes) {
         double scannedRows = load.scans() * ROWS_PER_SCAN * (hasOneMemtable(bufferBytes) ? 2 : 1);
@@ -64,8 +64,8 @@ record StoreShape(int mergedTables, long memtableBytes) {
     private int nextTables(Load load, long stateBytes, long bufferBytes, long freeBytes) {
         // Level 0 holds overwritten rows, so it grows past the default only up to half of the state.
         long most = Math.max(DEFAULT_TABLES, stateBytes / 2 / bufferBytes);
-        IntPredicate hasRoom = tables -> tables == DEFAULT_TABLES
-                || freeBytes / ROOM_PER_REWRITTEN_BYTE >= Math.min(stateBytes, baseBytes(tables, bufferBytes));
+        IntPredicate hasRoom =
+                tables -> tables == DEFAULT_TABLES || freeBytes >= roomBytes(tables, stateBytes, bufferBytes);
         int best = Stream.of(DEFAULT_TABLES, 2, 3, 4, 6, 8, 12, 24, 32)
                 .filter(tables -> tables <= most && hasRoom.test(tables))
                 .min(Comparator.comparingDouble(tables -> nanosPerTable(tables, load, stateBytes, bufferBytes)))
@@ -73,6 +73,11 @@ record StoreShape(int mergedTables, long memtableBytes) {
         boolean pays = nanosPerTable(best, load, stateBytes, bufferBytes)
                 < WORTH_A_CHANGE * nanosPerTable(mergedTables, load, stateBytes, bufferBytes);
         return pays || mergedTables > 1.5 * most || !hasRoom.test(mergedTables) ? best : mergedTables;
+    }
+
+    /** Returns the free space that another number of tables than the default needs. */
+    static long roomBytes(int tables, long stateBytes, long bufferBytes) {
+        return ROOM_PER_REWRITTEN_BYTE * Math.min(stateBytes, baseBytes(tables, bufferBytes));
     }
 
     private static double nanosPerTable(int tables, Load load, long stateBytes, long bufferBytes) {

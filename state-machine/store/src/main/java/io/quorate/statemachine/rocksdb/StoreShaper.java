@@ -28,6 +28,7 @@ final class StoreShaper {
     private final StoreDatabase database;
     private final Path directory;
     private final BlockCache blocks;
+    private final ShapeRoom room;
     private final long bufferBytes;
     private volatile StoreShape shape;
     private volatile boolean flushedEarly;
@@ -50,6 +51,7 @@ final class StoreShaper {
         this.database = database;
         this.directory = directory;
         this.blocks = shared.blocks();
+        this.room = shared.shapeRoom();
         this.bufferBytes = shared.shardBufferBytes();
         this.shape = StoreShape.initial(bufferBytes);
     }
@@ -122,7 +124,8 @@ final class StoreShaper {
         StoreShape before = shape;
         try {
             long stateBytes = database.tableBytes();
-            reshape(shape.next(load, stateBytes, bufferBytes, directory.toFile().getUsableSpace()));
+            long freeBytes = directory.toFile().getUsableSpace();
+            reshape(room.next(directory, shape, load, stateBytes, bufferBytes, freeBytes));
             chooseFilters(load, stateBytes);
         } catch (RocksDBException e) {
             log.debug("cannot store the shape of {}", directory, e);

@@ -187,6 +187,39 @@ class LargeValuesTest {
     }
 
     @Test
+    void garbageStartsNoCollectionUntilThereIsRoom() throws IOException {
+        for (int file = 0; file < 4; file++) {
+            fill(file + "/", 12, BLOB_BYTES);
+            store.flush(true);
+        }
+        List<Path> before = files("live", BlobFiles.SUFFIX);
+        commit(state -> IntStream.range(0, 4 * 9).forEach(dead -> state.delete(key(dead / 9 + "/", dead % 9))));
+        store.measureDiskWith(() -> 4 * BLOB_BYTES);
+
+        reclaimIfSparse(2 * BLOB_BYTES);
+        store.checkpoint(root.resolve("tight"));
+        await().pollInterval(Duration.ofMillis(10))
+                .during(Duration.ofMillis(200))
+                .until(store::settle);
+        assertThat(files("live", BlobFiles.SUFFIX)).isEqualTo(before);
+
+        store.measureDiskWith(() -> Long.MAX_VALUE);
+        store.checkpoint(root.resolve("roomy"));
+        await().pollInterval(Duration.ofMillis(10)).until(() -> store.diskBytes() < 24L * BLOB_BYTES);
+    }
+
+    @Test
+    void aSmallRangeAmongManyShortRowsCausesNoCompaction() {
+        fill("document/", 3, 100_000);
+        fill("row/", 30_000, 200);
+        store.flush(true);
+
+        commit(state -> state.deletePrefix(utf8("document/")));
+
+        assertThat(store.mayBeSparse()).isFalse();
+    }
+
+    @Test
     void oneValueForEachCheckpointLeavesFewFilesAndCopiesNone() throws IOException {
         int rounds = 64;
         for (int round = 0; round < rounds; round++) {

@@ -16,6 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -69,6 +71,22 @@ class StoreShapeTest {
         assertThat(List.of(INITIAL, roomy))
                 .extracting(shape -> shape.next(load, stateMiB * MIB, BUFFER_BYTES, 2 * stateMiB * MIB))
                 .allMatch(shape -> shape.mergedTables() == StoreShape.DEFAULT_TABLES);
+    }
+
+    @Test
+    void storesThatReshapeTogetherShareTheFreeSpace(@TempDir Path directory) throws IOException {
+        ShapeRoom room = new ShapeRoom();
+        Load scans = new Load(BUFFER_BYTES, 120_000, 0, 90_000);
+        ToIntFunction<Path> tables = store -> room.next(store, INITIAL, scans, 256 * MIB, BUFFER_BYTES, 2000 * MIB)
+                .mergedTables();
+        Path first = Files.createDirectory(directory.resolve("first"));
+        Path second = Files.createDirectory(directory.resolve("second"));
+        Path third = Files.createDirectory(directory.resolve("third"));
+
+        assertThat(Stream.of(first, second, third, first).mapToInt(tables))
+                .containsExactly(2, 2, StoreShape.DEFAULT_TABLES, 2);
+        Files.delete(second);
+        assertThat(tables.applyAsInt(third)).isEqualTo(2);
     }
 
     @Test
