@@ -22,4 +22,8 @@ record Cell(DataType type, Bytes name, Bytes value, Dot dot, long stamp) {
     /** The stored order. Only the values of one restored key compare as equal, and they keep their order. */
     static final Comparator<Cell> ORDER =
             Comparator.comparing(Cell::type).thenComparing(Cell::name).thenComparing(NEWEST_FIRST);
+
+    long contentBytes() {
+        return (long) name.length() + value.length();
+    }
 }

@@ -25,11 +25,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -50,14 +52,23 @@ import java.util.stream.Stream;
 final class KeyRecord {
     private static final DataType[] TYPES = DataType.values();
 
-    private final List<Cell> cells;
+    /** The heap that a cell takes besides its content. */
+    private static final int BYTES_PER_CELL = 128;
+
+    private final Cells cells;
     /** In the order of their origins. */
     private final List<Tally> tallies;
     /** Under last writer wins, holds the winning write if that is a deletion. */
     private final List<Cell> tombstone;
 
+    /** Computed on demand, and negative until then. */
+    private long highestStamp = -1;
+
+    /** By how much a write changes the number of cells of one type, and the bytes of all cells. */
+    record Change(int cells, long bytes) {}
+
     private KeyRecord(List<Cell> cells, List<Tally> tallies, List<Cell> tombstone) {
-        this.cells = cells;
+        this.cells = new Cells(cells);
         this.tallies = tallies;
         this.tombstone = tombstone;
     }
@@ -78,20 +89,82 @@ final class KeyRecord {
      */
     boolean apply(Effect effect, Dot dot, VersionVector seen, boolean lastWriterWins) {
         MergeCommand command = effect.command();
-        Predicate<Dot> past =
-                other -> other.origin().equals(dot.origin()) ? other.sequence() <= dot.sequence() : seen.covers(other);
-        Optional<VersionVector> context = Effect.contextOf(command);
-        Predicate<Dot> observed = context.isPresent() ? context.get()::covers : past;
-        boolean buried = Effect.clears(command, DataType.COUNTER) && resetCounter(effect, dot, context.isEmpty());
-        cells.removeIf(cell -> !(lastWriterWins && cell.type() == DataType.VALUE)
-                && removes(command, cell)
-                && observed.test(cell.dot()));
-        add(command, dot, effect.stamp(), past);
+        Predicate<Dot> past = pastOf(dot, seen);
+        boolean buried = Effect.clears(command, DataType.COUNTER)
+                && resetCounter(effect, dot, Effect.contextOf(command).isEmpty());
+        Predicate<Dot> observed = observedBy(command, past);
+        visitAffected(
+                command,
+                observed,
+                range -> range.removeIf(cell -> !(lastWriterWins && cell.type() == DataType.VALUE)
+                        && removes(command, cell)
+                        && observed.test(cell.dot())));
+        cells.add(addedBy(command, dot, effect.stamp()));
+        if (command instanceof Increment increment) {
+            increment(dot, effect.stamp(), increment.delta(), past);
+        } else if (command instanceof Restore restore) {
+            restore.state().counter().ifPresent(value -> increment(dot, effect.stamp(), value, past));
+        }
         if (lastWriterWins && Effect.clears(command, DataType.VALUE)) {
             buried |= keepLastWriter(dot, effect.stamp());
         }
-        cells.sort(Cell.ORDER);
+        highestStamp = -1;
         return buried;
+    }
+
+    /** Returns what {@link #apply} would do for an update of a set or map, or for a put that keeps siblings. It changes nothing. */
+    Change changeBy(Effect effect, Dot dot, VersionVector seen, DataType type) {
+        Predicate<Dot> observed = observedBy(effect.command(), pastOf(dot, seen));
+        List<Cell> removed = new ArrayList<>();
+        visitAffected(effect.command(), observed, range -> range.cells().stream()
+                .filter(cell -> removes(effect.command(), cell) && observed.test(cell.dot()))
+                .forEach(removed::add));
+        List<Cell> added = addedBy(effect.command(), dot, effect.stamp());
+        return new Change(
+                added.size()
+                        - (int) removed.stream()
+                                .filter(cell -> cell.type() == type)
+                                .count(),
+                Cells.bytesOf(added) - Cells.bytesOf(removed));
+    }
+
+    /** Returns whether a command may take time in proportion to the record, even after that is decoded. */
+    static boolean isScannedBy(MergeCommand command) {
+        if (command instanceof UpdateSet set) {
+            return set.add().size() + set.remove().size() > Cells.FEW;
+        }
+        if (command instanceof UpdateMap map) {
+            return map.put().size() + map.remove().size() > Cells.FEW;
+        }
+        return !(command instanceof Increment);
+    }
+
+    /** Visits, once each, the cells that a command might remove. */
+    private void visitAffected(MergeCommand command, Predicate<Dot> observed, Consumer<Cells.Range> visitor) {
+        if (isScannedBy(command)) {
+            if (cells.mayHoldAnyOf(observed)) {
+                visitor.accept(cells.everything());
+            }
+        } else if (command instanceof UpdateSet set) {
+            union(set.add(), set.remove()).forEach(name -> visitor.accept(cells.of(DataType.SET, name)));
+        } else if (command instanceof UpdateMap map) {
+            union(map.put().keySet(), map.remove()).forEach(name -> visitor.accept(cells.of(DataType.MAP, name)));
+        }
+    }
+
+    private static Set<Bytes> union(Collection<Bytes> some, Collection<Bytes> others) {
+        Set<Bytes> all = new TreeSet<>(some);
+        all.addAll(others);
+        return all;
+    }
+
+    private static Predicate<Dot> pastOf(Dot dot, VersionVector seen) {
+        return other -> other.origin().equals(dot.origin()) ? other.sequence() <= dot.sequence() : seen.covers(other);
+    }
+
+    private static Predicate<Dot> observedBy(MergeCommand command, Predicate<Dot> past) {
+        Optional<VersionVector> context = Effect.contextOf(command);
+        return context.isPresent() ? context.get()::covers : past;
     }
 
     private static boolean removes(MergeCommand command, Cell cell) {
@@ -108,29 +181,30 @@ final class KeyRecord {
         return Collections.binarySearch(sorted, cell.name()) >= 0;
     }
 
-    private void add(MergeCommand command, Dot dot, long stamp, Predicate<Dot> past) {
+    private static List<Cell> addedBy(MergeCommand command, Dot dot, long stamp) {
         if (command instanceof Put put) {
-            cells.add(new Cell(DataType.VALUE, Bytes.EMPTY, put.value(), dot, stamp));
-        } else if (command instanceof Increment increment) {
-            increment(dot, stamp, increment.delta(), past);
+            return List.of(new Cell(DataType.VALUE, Bytes.EMPTY, put.value(), dot, stamp));
         } else if (command instanceof UpdateSet set) {
-            addMembers(set.add(), Map.of(), dot, stamp);
+            return members(set.add(), Map.of(), dot, stamp);
         } else if (command instanceof UpdateMap map) {
-            addMembers(List.of(), map.put(), dot, stamp);
+            return members(List.of(), map.put(), dot, stamp);
         } else if (command instanceof Restore restore) {
             KeyState state = restore.state();
+            List<Cell> added = members(state.set(), state.map(), dot, stamp);
             state.values()
-                    .forEach(value -> cells.add(new Cell(DataType.VALUE, Bytes.EMPTY, value.value(), dot, stamp)));
-            state.counter().ifPresent(value -> increment(dot, stamp, value, past));
-            addMembers(state.set(), state.map(), dot, stamp);
-        } else if (!(command instanceof Delete || command instanceof Keep)) {
-            throw new AssertionError("unhandled: " + command);
+                    .forEach(value -> added.add(new Cell(DataType.VALUE, Bytes.EMPTY, value.value(), dot, stamp)));
+            return added;
+        } else if (command instanceof Delete || command instanceof Keep || command instanceof Increment) {
+            return List.of();
         }
+        throw new AssertionError("unhandled: " + command);
     }
 
-    private void addMembers(Collection<Bytes> elements, Map<Bytes, Bytes> fields, Dot dot, long stamp) {
-        elements.forEach(element -> cells.add(new Cell(DataType.SET, element, Bytes.EMPTY, dot, stamp)));
-        fields.forEach((name, value) -> cells.add(new Cell(DataType.MAP, name, value, dot, stamp)));
+    private static List<Cell> members(Collection<Bytes> elements, Map<Bytes, Bytes> fields, Dot dot, long stamp) {
+        List<Cell> members = new ArrayList<>();
+        elements.forEach(element -> members.add(new Cell(DataType.SET, element, Bytes.EMPTY, dot, stamp)));
+        fields.forEach((name, value) -> members.add(new Cell(DataType.MAP, name, value, dot, stamp)));
+        return members;
     }
 
     private boolean keepLastWriter(Dot dot, long stamp) {
@@ -139,14 +213,15 @@ final class KeyRecord {
                 ? deletion
                 : tombstone.get(0);
         boolean isValue = false;
-        for (Cell cell : cells) {
-            if (cell.type() == DataType.VALUE && Cell.NEWEST_FIRST.compare(cell, best) <= 0) {
+        Cells.Range values = cells.of(DataType.VALUE);
+        for (Cell cell : values.cells()) {
+            if (Cell.NEWEST_FIRST.compare(cell, best) <= 0) {
                 best = cell;
                 isValue = true;
             }
         }
         Cell winner = best;
-        cells.removeIf(cell -> cell.type() == DataType.VALUE && cell != winner);
+        values.removeIf(cell -> cell != winner);
         tombstone.clear();
         if (!isValue) {
             tombstone.add(winner);
@@ -202,6 +277,7 @@ final class KeyRecord {
 
     /** Drops the tombstones of the given writes, and returns whether there were any. */
     boolean collect(Predicate<Dot> stable) {
+        highestStamp = -1;
         return tombstone.removeIf(cell -> stable.test(cell.dot()))
                 | tallies.removeIf(tally -> tally.isDeletedIn(stable));
     }
@@ -213,26 +289,29 @@ final class KeyRecord {
 
     /** Returns the plain value that a write stored, if it is still there. */
     Optional<Bytes> valueOf(Dot write) {
-        return cells.stream()
-                .filter(cell -> cell.type() == DataType.VALUE && cell.dot().equals(write))
+        return cells.of(DataType.VALUE).cells().stream()
+                .filter(cell -> cell.dot().equals(write))
                 .map(Cell::value)
                 .findFirst();
     }
 
     /** Returns the stamp that a write must exceed to win, or 0. */
     long highestStamp() {
-        return Stream.concat(cells.stream(), tombstone.stream())
-                .mapToLong(Cell::stamp)
-                .max()
-                .orElse(0);
+        if (highestStamp < 0) {
+            highestStamp = Stream.concat(cells.all().stream(), tombstone.stream())
+                    .mapToLong(Cell::stamp)
+                    .max()
+                    .orElse(0);
+        }
+        return highestStamp;
     }
 
     boolean isEmpty() {
-        return cells.isEmpty() && tallies.isEmpty() && tombstone.isEmpty();
+        return cells.size() == 0 && tallies.isEmpty() && tombstone.isEmpty();
     }
 
     boolean exists() {
-        return !cells.isEmpty() || hasCounter();
+        return cells.size() > 0 || hasCounter();
     }
 
     boolean hasCounter() {
@@ -240,23 +319,26 @@ final class KeyRecord {
     }
 
     boolean hasOnlyValues() {
-        return tallies.isEmpty()
-                && (cells.isEmpty() || cells.get(cells.size() - 1).type() == DataType.VALUE);
+        return tallies.isEmpty() && (cells.size() == 0 || cells.typeAt(cells.size() - 1) == DataType.VALUE);
     }
 
     boolean inConflict() {
-        if (cells.isEmpty()) {
+        if (cells.size() == 0) {
             return false;
         }
         return hasCounter()
-                || cells.get(0).type() != cells.get(cells.size() - 1).type()
-                || cells.size() > 1 && cells.get(1).type() == DataType.VALUE;
+                || cells.typeAt(0) != cells.typeAt(cells.size() - 1)
+                || cells.size() > 1 && cells.typeAt(1) == DataType.VALUE;
     }
 
     int count(DataType type) {
         return type == DataType.COUNTER
                 ? hasCounter() ? 1 : 0
-                : (int) cells.stream().filter(cell -> cell.type() == type).count();
+                : cells.of(type).cells().size();
+    }
+
+    List<DataType> types() {
+        return Stream.of(TYPES).filter(type -> count(type) > 0).toList();
     }
 
     long counter() {
@@ -274,9 +356,12 @@ final class KeyRecord {
     }
 
     long contentBytes() {
-        return cells.stream()
-                .mapToLong(cell -> (long) cell.name().length() + cell.value().length())
-                .sum();
+        return cells.contentBytes();
+    }
+
+    /** Estimates the heap that the record takes, in bytes. The time to decode or encode it is roughly proportional. */
+    long weight() {
+        return contentBytes() + (long) BYTES_PER_CELL * (cells.size() + tallies.size());
     }
 
     Optional<KeyState> state(Bytes key) {
@@ -288,7 +373,7 @@ final class KeyRecord {
         SortedMap<Bytes, Bytes> map = new TreeMap<>();
         VersionVector context = VersionVector.EMPTY;
         long stamp = 0;
-        for (Cell cell : cells) {
+        for (Cell cell : cells.all()) {
             switch (cell.type()) {
                 case VALUE -> values.add(new Sibling(cell.value(), cell.dot(), cell.stamp()));
                 case SET -> set.add(cell.name());
@@ -309,7 +394,7 @@ final class KeyRecord {
 
     Bytes encode() {
         List<Origin> origins = new ArrayList<>(2);
-        cells.forEach(cell -> addOrigin(origins, cell.dot()));
+        cells.all().forEach(cell -> addOrigin(origins, cell.dot()));
         tallies.forEach(tally -> addOrigin(origins, tally.dot()));
         tombstone.forEach(cell -> addOrigin(origins, cell.dot()));
         BiConsumer<Encoder, Cell> cellWriter = (out, cell) -> {
@@ -319,7 +404,7 @@ final class KeyRecord {
         return new Encoder()
                 .u8(Rows.VERSION)
                 .list(origins, (out, origin) -> origin.writeTo(out))
-                .list(cells, cellWriter)
+                .list(cells.all(), cellWriter)
                 .list(tallies, (out, tally) -> {
                     writeDot(out, origins, tally.dot()).u64(tally.stamp()).number(tally.total());
                     tally.deletedBy().writeTo(out.number(tally.floorSequence()).number(tally.floor()));

@@ -27,6 +27,9 @@ import java.util.Optional;
  * <p>The caller applies every write exactly once, after all writes of its {@code seen} vector and the earlier ones of its origin.
  */
 public final class KeyedState {
+    /** So much {@link #work} takes some tens of milliseconds. A caller that has done it should turn to other writes. */
+    public static final long WORK_PER_STEP = 4 << 20;
+
     /** Leaves room for the resets and for framing in a replicated batch of 8 MiB. */
     private static final int MAX_COMMAND_BYTES = 7 << 20;
 
@@ -41,6 +44,7 @@ public final class KeyedState {
     private final LateWrites late;
     private final LoadedCounters loads;
     private final SuspectKeys suspects;
+    private final RecordCache records = new RecordCache();
     /** For each origin, the last tombstone row that was collected. It spares the store a scan over deleted rows. */
     private final Map<Origin, Bytes> collected = new HashMap<>();
     /** The highest stamp that was applied. Stored in the header. */
@@ -93,8 +97,8 @@ public final class KeyedState {
             KeyView view, MergeCommand command, Bytes encoded, Dot dot, VersionVector seen, long nowMillis) {
         long time = clock.next(nowMillis, seen.get(dot.origin()) < dot.sequence() - 1);
         boolean resetsCounter = hasCounters && Effect.clears(command, DataType.COUNTER);
-        KeyRecord record = resetsCounter || clock.hasOutlier(nowMillis) || limits.needsRecord(command)
-                ? KeyRecord.read(view, Rows.of(Rows.RECORDS, command.key()))
+        KeyRecord record = needsRecord(command, nowMillis)
+                ? records.readFor(command, view, Rows.of(Rows.RECORDS, command.key()))
                 : KeyRecord.empty();
         long stamp = Math.max(time, Math.max(record.highestStamp() + 1, late.lowestSafeStamp()));
         List<Effect.Reset> resets =
@@ -113,13 +117,39 @@ public final class KeyedState {
         return Effect.encode(stamp, resets, encoded);
     }
 
+    /** A write with a context may leave a large record as it is, so its origin must count the work that applying it will take. */
+    private boolean needsRecord(MergeCommand command, long nowMillis) {
+        return hasCounters && Effect.clears(command, DataType.COUNTER)
+                || clock.hasOutlier(nowMillis)
+                || limits.needsRecord(command)
+                || !onlyValues && Effect.contextOf(command).isPresent();
+    }
+
+    /** Returns a total of the time spent on large records, in the bytes of heap that they take. It only grows. */
+    public long work() {
+        return records.work();
+    }
+
+    /** Returns whether preparing a command now may add to the {@link #work}. */
+    public boolean isCostly(KeyView view, MergeCommand command, long nowMillis) {
+        return needsRecord(command, nowMillis) && records.isCostly(command, view, Rows.of(Rows.RECORDS, command.key()));
+    }
+
+    /** Estimates the heap of the changed records that only {@link #finishBatch} will put into the store. */
+    public long unwrittenBytes() {
+        return records.changedWeight();
+    }
+
     /** Returns a put that replaces the stored siblings with their merge, if the shard's function can make room in that way. */
     private Optional<Put> mergeSiblings(KeyView view, Put put, WriteRefusedException refusal) {
-        Optional<KeyState> stored =
-                KeyRecord.read(view, Rows.of(Rows.RECORDS, put.key())).state(put.key());
+        if (function.isEmpty()) {
+            return Optional.empty();
+        }
+        KeyRecord record = records.read(view, Rows.of(Rows.RECORDS, put.key()));
+        records.charge(record);
+        Optional<KeyState> stored = record.state(put.key());
         VersionVector context = put.context().orElseThrow();
-        if (function.isEmpty()
-                || stored.isEmpty()
+        if (stored.isEmpty()
                 || stored.get().types().size() > 1
                 || context.covers(stored.get().context())) {
             return Optional.empty();
@@ -151,7 +181,8 @@ public final class KeyedState {
     }
 
     /**
-     * Applies a local or remote write, with at most one read of the store. No limit refuses it.
+     * Applies a local or remote write, with at most one read of the store. No limit refuses it. A large record reaches the store only in
+     * {@link #finishBatch}.
      *
      * @param seen the vector with which the write was prepared
      * @throws CorruptFormatException if the write or the key's record is garbled
@@ -162,13 +193,13 @@ public final class KeyedState {
         Bytes row = Rows.of(Rows.RECORDS, key);
         boolean replacesAll =
                 onlyValues && stamps.raise(key, effect.stamp()) && Effect.clears(effect.command(), DataType.VALUE);
-        KeyRecord record = replacesAll ? KeyRecord.empty() : KeyRecord.read(store, row);
+        KeyRecord record = replacesAll ? KeyRecord.empty() : records.readFor(effect.command(), store, row);
         boolean wasInConflict = record.inConflict();
         boolean buried = record.apply(effect, dot, seen, lastWriterWins);
         if (loads.applied(store, effect.command(), dot, seen) || buried) {
             store.put(Rows.tombstone(dot.origin(), dot.sequence()), key);
         }
-        save(store, row, record);
+        records.save(store, row, record);
         if (late.applied(store, effect, dot, seen, record)) {
             suspects.note(store, SuspectKeys.Cause.LATE_PUT, key);
         }
@@ -186,8 +217,9 @@ public final class KeyedState {
         headerChanged = true;
     }
 
-    /** Adds the clock to the open batch. Call it before each batch is written. */
+    /** Adds the large records and the clock to the open batch. Call it before each batch is written. */
     public void finishBatch(KeyStore store) {
+        records.writeBack(store);
         if (headerChanged) {
             Encoder out = new Encoder();
             MAGIC.chars().forEach(out::u8);
@@ -223,6 +255,7 @@ public final class KeyedState {
      * @param settled writes that all replicas have applied, and whose concurrent writes are applied here
      */
     public List<Bytes> repairs(KeyStore store, VersionVector settled) {
+        records.writeBack(store);
         List<Bytes> repairs = new ArrayList<>(loads.repairs(store));
         repairs.addAll(late.repairs(store, settled));
         return repairs;
@@ -281,7 +314,7 @@ public final class KeyedState {
         }
         for (Map.Entry<Bytes, Bytes> tombstone : rows) {
             Bytes row = Rows.of(Rows.RECORDS, tombstone.getValue());
-            KeyRecord record = KeyRecord.read(store, row);
+            KeyRecord record = records.read(store, row);
             Optional<Cell> deletion = record.tombstone().filter(cell -> stable.covers(cell.dot()));
             if (deletion.filter(cell -> clock.delayMillis(cell.stamp(), nowMillis) > 0)
                     .isPresent()) {
@@ -289,22 +322,15 @@ public final class KeyedState {
             }
             deletion.ifPresent(cell -> late.collected(store, cell));
             if (record.collect(stable::covers)) {
-                save(store, row, record);
+                records.save(store, row, record);
             }
             if (hasCounters) {
                 loads.collect(store, tombstone.getValue(), stable);
             }
             store.delete(tombstone.getKey());
         }
+        records.writeBack(store);
         return rows.size();
-    }
-
-    private static void save(KeyStore store, Bytes row, KeyRecord record) {
-        if (record.isEmpty()) {
-            store.delete(row);
-        } else {
-            store.put(row, record.encode());
-        }
     }
 
     /** Returns the command from which a replicated write was prepared. */

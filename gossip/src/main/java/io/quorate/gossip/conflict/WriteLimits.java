@@ -24,7 +24,7 @@ import java.util.Map;
  * through concurrent writes, and then accepts the writes that do not make it larger.
  */
 final class WriteLimits {
-    /** The most bytes of values, elements and fields in one key. Every write rewrites its key's record. */
+    /** The most bytes of values, elements and fields in one key. Every batch of writes rewrites the records of its keys. */
     static final int MAX_CONTENT_BYTES = 1 << 20;
 
     static final int MAX_MEMBERS = 10_000;
@@ -62,7 +62,7 @@ final class WriteLimits {
                 : !(command instanceof Delete || command instanceof Restore);
     }
 
-    /** Checks a write and reserves its growth. The record is the caller's own copy, which this changes. */
+    /** Checks a write and reserves its growth. */
     void admit(Effect effect, Dot dot, VersionVector seen, KeyRecord record) {
         MergeCommand command = effect.command();
         if (command instanceof Put put) {
@@ -71,7 +71,7 @@ final class WriteLimits {
                 admitGrowth(DataType.VALUE, effect, dot, seen, record);
             }
         } else if (command instanceof Increment increment) {
-            checkType(DataType.COUNTER, command, record);
+            checkType(DataType.COUNTER, record);
             long before = record.counter()
                     + pendingByKey.getOrDefault(command.key(), Growth.NONE).counter();
             if (Tally.overflows(before, increment.delta())) {
@@ -81,10 +81,10 @@ final class WriteLimits {
             reserve(dot, command.key(), new Growth(0, 0, increment.delta()));
         } else if (command instanceof UpdateSet || command instanceof UpdateMap) {
             DataType type = command instanceof UpdateSet ? DataType.SET : DataType.MAP;
-            checkType(type, command, record);
+            checkType(type, record);
             admitGrowth(type, effect, dot, seen, record);
         } else if (command instanceof Keep keep) {
-            checkType(keep.type(), command, record);
+            checkType(keep.type(), record);
         } else if (command instanceof Restore restore
                 && lastWriterWins
                 && restore.state().values().size() > 1) {
@@ -98,33 +98,29 @@ final class WriteLimits {
     private void admitGrowth(DataType type, Effect effect, Dot dot, VersionVector seen, KeyRecord record) {
         Bytes key = effect.command().key();
         int cellsBefore = record.count(type);
-        long bytesBefore = record.contentBytes();
-        record.apply(effect, dot, seen, lastWriterWins);
+        KeyRecord.Change change = record.changeBy(effect, dot, seen, type);
         Growth reserved = pendingByKey.getOrDefault(key, Growth.NONE);
-        long cells = record.count(type) + reserved.cells();
-        long bytes = record.contentBytes() + reserved.bytes();
+        long cells = cellsBefore + change.cells() + reserved.cells();
+        long bytes = record.contentBytes() + change.bytes() + reserved.bytes();
         if (type == DataType.VALUE && cells > Math.max(maxSiblings, cellsBefore)) {
             throw new WriteRefusedException(
                     Reason.TOO_MANY_SIBLINGS,
                     "the key would have " + cells + " siblings, and the limit is " + maxSiblings
                             + "; read it, and write with the context of that read");
         }
-        if (cells > MAX_MEMBERS && record.count(type) > cellsBefore) {
+        if (cells > MAX_MEMBERS && change.cells() > 0) {
             throw new WriteRefusedException(
                     Reason.TOO_LARGE,
                     "the " + type + " would have " + cells + " members, and the limit is " + MAX_MEMBERS
                             + "; spread them over several keys");
         }
-        if (record.contentBytes() > bytesBefore || type == DataType.VALUE && reserved.bytes() > 0) {
+        if (change.bytes() > 0 || type == DataType.VALUE && reserved.bytes() > 0) {
             checkBytes(bytes);
         }
         // Pending puts with the same context each replace the same values, so each counts in full.
         Growth growth = effect.command() instanceof Put put
                 ? new Growth(1, put.value().length(), 0)
-                : new Growth(
-                        Math.max(0, record.count(type) - cellsBefore),
-                        Math.max(0, record.contentBytes() - bytesBefore),
-                        0);
+                : new Growth(Math.max(0, change.cells()), Math.max(0, change.bytes()), 0);
         reserve(dot, key, growth);
     }
 
@@ -155,12 +151,11 @@ final class WriteLimits {
         }
     }
 
-    private static void checkType(DataType type, MergeCommand command, KeyRecord record) {
+    private static void checkType(DataType type, KeyRecord record) {
         if (record.exists() && record.count(type) == 0) {
             throw new WriteRefusedException(
                     Reason.WRONG_TYPE,
-                    "the key is of type "
-                            + record.state(command.key()).orElseThrow().types() + ", not a " + type
+                    "the key is of type " + record.types() + ", not a " + type
                             + "; delete it first, or use another key");
         }
     }

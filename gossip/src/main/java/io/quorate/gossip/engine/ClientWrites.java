@@ -1,5 +1,6 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.conflict.WriteRefusedException;
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.gossip.replication.ReplicaSet;
@@ -9,10 +10,12 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.Dot;
+import io.quorate.wal.merge.MergeCommand;
 import io.quorate.wal.merge.MergeResult;
 import io.quorate.wal.merge.Origin;
 import java.security.SecureRandom;
@@ -20,6 +23,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,15 +33,25 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The writes of clients, from admission to their outcome. The event loop owns it; only {@link #offer} and {@link #bytes} are thread-safe. */
+/**
+ * The writes of clients, from admission to their outcome. The event loop owns it; only {@link #offer} and {@link #bytes} are thread-safe.
+ *
+ * <p>Commands are logged in the order of their arrival, unless one round of {@link #propose} has more work on large keys than it can do in
+ * a fraction of a second. It then postpones the further commands for large keys, which take turns in the next rounds, each with all its
+ * commands. Commands for other keys pass them, as if they had been refused and sent again. The commands for one key keep their order.
+ */
 final class ClientWrites {
     private static final long MAX_BYTES = 64 << 20;
     private static final int BATCH_BYTES = 1 << 20;
     private static final int BYTES_PER_WRITE = 64;
+
+    /** A round does so many steps of work before it gives up the order of arrival. */
+    private static final int STEPS_IN_ORDER = 16;
 
     /** How long the first writes wait for the peers, whose statuses check the replica's clock and its sequence numbers. */
     private static final long FIRST_CONTACT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -48,6 +62,16 @@ final class ClientWrites {
             return commands.stream()
                     .mapToLong(command -> command.length() + BYTES_PER_WRITE)
                     .sum();
+        }
+
+        Request only(int position) {
+            return commands.size() == 1
+                    ? this
+                    : new Request(
+                            List.of(commands.get(position)),
+                            concern,
+                            deadlineNanos,
+                            (first, outcome) -> outcomes.completed(position, outcome));
         }
 
         void reject(Rejected rejected) {
@@ -66,6 +90,9 @@ final class ClientWrites {
     private final SpaceLimits space;
 
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+
+    /** Requests of one command each, by key, in the order of the keys' turns. No queue is empty. */
+    private final Map<Bytes, Queue<Request>> postponed = new LinkedHashMap<>();
 
     /** Each in the order of sequence numbers. */
     private final Map<WriteConcern, Deque<Logged>> logged = new HashMap<>();
@@ -93,7 +120,11 @@ final class ClientWrites {
     }
 
     boolean hasQueued() {
-        return !requests.isEmpty();
+        return !requests.isEmpty() || hasPostponed();
+    }
+
+    boolean hasPostponed() {
+        return !postponed.isEmpty();
     }
 
     /** Queues a request, or rejects it if too much waits. */
@@ -109,12 +140,23 @@ final class ClientWrites {
         }
     }
 
-    /** Any thread may call this. */
     void rejectQueued(Rejected rejected) {
         for (Request request = requests.poll(); request != null; request = requests.poll()) {
-            bytes.addAndGet(-request.sizeBytes());
-            request.reject(rejected);
+            reject(request, rejected);
         }
+        rejectPostponed(request -> true, rejected);
+    }
+
+    private void rejectPostponed(Predicate<Request> which, Rejected rejected) {
+        List<Request> ended = new ArrayList<>();
+        postponed.values().forEach(waiting -> waiting.removeIf(request -> which.test(request) && ended.add(request)));
+        postponed.values().removeIf(Queue::isEmpty);
+        ended.forEach(request -> reject(request, rejected));
+    }
+
+    private void reject(Request queued, Rejected rejected) {
+        bytes.addAndGet(-queued.sizeBytes());
+        queued.reject(rejected);
     }
 
     /** No write waits for the peers so long that it would miss its deadline. */
@@ -152,12 +194,27 @@ final class ClientWrites {
         }
         begin();
         Batch batch = new Batch(keys);
+        for (int turns = postponed.size(); turns > 0 && batch.hasTime(); turns--) {
+            Bytes key = postponed.keySet().iterator().next();
+            Queue<Request> waiting = postponed.remove(key);
+            while (!waiting.isEmpty()
+                    && core.refusal().isEmpty()
+                    && batch.keyToWaitFor(waiting.element().commands().get(0)).isEmpty()) {
+                take(waiting.remove(), request -> batch.prepare(request, 0));
+            }
+            if (!waiting.isEmpty()) {
+                postponed.put(key, waiting);
+            }
+        }
         while (!requests.isEmpty() && core.refusal().isEmpty()) {
-            Request request = requests.remove();
-            bytes.addAndGet(-request.sizeBytes());
-            refusal(request).ifPresentOrElse(request::reject, () -> batch.add(request));
+            take(requests.remove(), batch::add);
         }
         batch.propose();
+    }
+
+    private void take(Request request, Consumer<Request> admitted) {
+        bytes.addAndGet(-request.sizeBytes());
+        refusal(request).ifPresentOrElse(request::reject, () -> admitted.accept(request));
     }
 
     private Optional<Rejected> refusal(Request request) {
@@ -179,33 +236,74 @@ final class ClientWrites {
     private final class Batch {
         private final StoredKeys keys;
         private final List<Bytes> writes = new ArrayList<>();
+        private final long workLimit;
         private long sizeBytes;
+        private long nowMillis = System.currentTimeMillis();
 
         Batch(StoredKeys keys) {
             this.keys = keys;
+            this.workLimit = keys.state().work() + KeyedState.WORK_PER_STEP * (hasPostponed() ? 1 : STEPS_IN_ORDER);
+        }
+
+        boolean hasTime() {
+            return keys.state().work() < workLimit;
+        }
+
+        /** Returns the command's key if the command must wait for that key's turn. */
+        Optional<Bytes> keyToWaitFor(Bytes encoded) {
+            if (hasTime() && postponed.isEmpty()) {
+                return Optional.empty();
+            }
+            MergeCommand command;
+            try {
+                command = MergeCommand.decode(encoded);
+            } catch (CorruptFormatException refusedWhenPrepared) {
+                return Optional.empty();
+            }
+            return Optional.of(command.key())
+                    .filter(key -> postponed.containsKey(key)
+                            || !hasTime() && keys.state().isCostly(keys, command, nowMillis));
         }
 
         void add(Request request) {
-            long now = System.currentTimeMillis();
-            Deque<Logged> waiting = logged.computeIfAbsent(request.concern(), concern -> new ArrayDeque<>());
+            nowMillis = System.currentTimeMillis();
             for (int i = 0; i < request.commands().size(); i++) {
-                Dot dot = new Dot(core.writer(), core.lastProposed() + writes.size() + 1);
-                try {
-                    long readBefore = keys.readBytes();
-                    Bytes write = keys.state().prepare(keys, request.commands().get(i), dot, keys.applied(), now);
-                    writes.add(write);
-                    // Applying a batch keeps each record that it rewrites in memory, however small the command.
-                    sizeBytes += write.length() + BYTES_PER_WRITE + keys.readBytes() - readBefore;
-                    waiting.add(new Logged(
-                            dot.sequence(), request.deadlineNanos(), request.outcomes(), i, core.replicas()));
-                    bytes.addAndGet(BYTES_PER_WRITE);
-                } catch (WriteRefusedException e) {
-                    RejectReason reason = e.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID;
-                    request.outcomes().completed(i, new Rejected(reason, e.getMessage()));
+                Optional<Bytes> busyKey = keyToWaitFor(request.commands().get(i));
+                if (busyKey.isPresent()) {
+                    Request single = request.only(i);
+                    bytes.addAndGet(single.sizeBytes());
+                    postponed
+                            .computeIfAbsent(busyKey.get(), key -> new ArrayDeque<>())
+                            .add(single);
+                } else {
+                    prepare(request, i);
                 }
-                if (sizeBytes >= BATCH_BYTES) {
-                    propose();
-                }
+            }
+        }
+
+        void prepare(Request request, int position) {
+            Dot dot = new Dot(core.writer(), core.lastProposed() + writes.size() + 1);
+            try {
+                long readBefore = keys.readBytes();
+                Bytes write =
+                        keys.state().prepare(keys, request.commands().get(position), dot, keys.applied(), nowMillis);
+                writes.add(write);
+                // Applying a batch keeps each record that it rewrites in memory, however small the command.
+                sizeBytes += write.length() + BYTES_PER_WRITE + keys.readBytes() - readBefore;
+                logged.computeIfAbsent(request.concern(), concern -> new ArrayDeque<>())
+                        .add(new Logged(
+                                dot.sequence(),
+                                request.deadlineNanos(),
+                                request.outcomes(),
+                                position,
+                                core.replicas()));
+                bytes.addAndGet(BYTES_PER_WRITE);
+            } catch (WriteRefusedException e) {
+                RejectReason reason = e.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID;
+                request.outcomes().completed(position, new Rejected(reason, e.getMessage()));
+            }
+            if (sizeBytes >= BATCH_BYTES) {
+                propose();
             }
         }
 
@@ -234,9 +332,11 @@ final class ClientWrites {
     void expire(long applied, long nowNanos) {
         for (Request request : requests) {
             if (request.deadlineNanos() - nowNanos <= 0 && requests.remove(request)) {
-                bytes.addAndGet(-request.sizeBytes());
-                request.reject(late());
+                reject(request, late());
             }
+        }
+        if (hasPostponed()) {
+            rejectPostponed(request -> request.deadlineNanos() - nowNanos <= 0, late());
         }
         giveUp(applied, write -> write.deadlineNanos() - nowNanos <= 0, "it was not synced in time");
     }

@@ -5,7 +5,6 @@ import io.quorate.gossip.replication.Action;
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.gossip.replication.ReplicaSet;
 import io.quorate.gossip.replication.ReplicationSettings;
-import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.gossip.replication.WriteRefusal;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.gossip.wire.ReplicationPacket;
@@ -21,7 +20,6 @@ import io.quorate.wal.merge.VersionVector;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -340,6 +338,7 @@ final class ReplicaLoop {
         VersionVector before = keys.applied();
         takeWrites();
         perform();
+        keys.applyBacklog(core.writer());
         if (keys.applied() != before) {
             keys.flush();
             core.applied(keys.applied());
@@ -349,6 +348,12 @@ final class ReplicaLoop {
         publish();
         writes.answer(keys.applied().get(core.writer()));
         conditions.check(System.nanoTime());
+        if (keys.hasBacklog()
+                || writes.hasPostponed()
+                        && !disk.isPersisting()
+                        && core.refusal().isEmpty()) {
+            post(() -> {});
+        }
     }
 
     /** Writes that arrive during an fsync cannot be synced sooner, so they wait and form one batch. */
@@ -375,14 +380,13 @@ final class ReplicaLoop {
     }
 
     private void perform() {
-        List<WriteBatch> delivered = new ArrayList<>();
         for (Action action : stopped.isEmpty() ? core.takeActions() : List.<Action>of()) {
             if (action instanceof Action.Persist persist) {
                 disk.persist(persist);
             } else if (action instanceof Action.Send send) {
                 pushes.send(send);
             } else if (action instanceof Action.Deliver deliver) {
-                delivered.addAll(deliver.batches());
+                keys.enqueue(deliver.batches());
             } else if (action instanceof Action.ReadRange request) {
                 disk.read(request);
             } else if (action instanceof Action.Stable) {
@@ -402,7 +406,6 @@ final class ReplicaLoop {
             }
         }
         pushes.release(writes.needsPeers(), System.nanoTime());
-        delivered.forEach(keys::apply);
     }
 
     private void fetch(Action.FetchSnapshot request) {

@@ -11,8 +11,12 @@ import io.quorate.wal.codec.Encoder;
 import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.merge.ConflictPolicy;
+import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +30,9 @@ final class StoredKeys implements KeyStore {
     private final ReplicaStore store;
     private final ReplicaStore.View view;
     private final KeyedState state;
+    /** Synced batches that are not applied yet, in the order of the log. The core bounds their size. */
+    private final Deque<WriteBatch> backlog = new ArrayDeque<>();
+
     private Map<Bytes, Optional<Bytes>> changes = new HashMap<>();
     private long changedBytes;
     private long readBytes;
@@ -105,6 +112,32 @@ final class StoredKeys implements KeyStore {
         return applied.get(batch.origin()) == batch.first() - 1 && applied.covers(batch.seen());
     }
 
+    void enqueue(List<WriteBatch> delivered) {
+        backlog.addAll(delivered);
+    }
+
+    boolean hasBacklog() {
+        return !backlog.isEmpty();
+    }
+
+    /**
+     * Applies the backlog for one step of work, so that a peer's writes to large keys do not hold up the loop. The writer's own batches do not
+     * wait for the rest: they depend only on what was applied when they were prepared.
+     */
+    void applyBacklog(Origin writer) {
+        long limit = state.work() + KeyedState.WORK_PER_STEP;
+        while (!backlog.isEmpty() && state.work() < limit) {
+            apply(backlog.remove());
+        }
+        for (Iterator<WriteBatch> rest = backlog.iterator(); rest.hasNext(); ) {
+            WriteBatch batch = rest.next();
+            if (batch.origin().equals(writer) && isNext(batch)) {
+                rest.remove();
+                apply(batch);
+            }
+        }
+    }
+
     void apply(WriteBatch batch) {
         if (!isNext(batch)) {
             throw new IllegalStateException(batch + " after " + batch.seen() + " does not follow " + applied);
@@ -118,7 +151,7 @@ final class StoredKeys implements KeyStore {
             state.apply(this, batch.dot(i), batch.seen(), batch.writes().get(i));
         }
         applied = applied.with(batch.lastDot());
-        if (changedBytes >= FLUSH_BYTES) {
+        if (changedBytes + state.unwrittenBytes() >= FLUSH_BYTES) {
             flush();
         }
     }
@@ -139,10 +172,10 @@ final class StoredKeys implements KeyStore {
     }
 
     void flush() {
+        state.finishBatch(this);
         if (changes.isEmpty() && flushed == applied) {
             return;
         }
-        state.finishBatch(this);
         Encoder position = new Encoder();
         applied.writeTo(position);
         store.write(changes, position.toBytes());

@@ -12,7 +12,7 @@ public sealed interface Action {
     /** Send the messages, or drop them. */
     record Send(Origin to, List<Message> messages) implements Action {}
 
-    /** Apply these synced batches, the replica's own included, in order, and call {@link GossipReplica#applied}. */
+    /** Apply these synced batches, the replica's own included, in a causal order, and call {@link GossipReplica#applied}. */
     record Deliver(List<WriteBatch> batches) implements Action {}
 
     /** Read the first batches that {@code have} lacks, and call {@link GossipReplica#rangeRead}. At most one is outstanding per peer. */

@@ -73,6 +73,7 @@ class ReplicaLoopTest {
     private static final Bytes PUT = new MergeCommand.Put(Bytes.utf8("key"), Bytes.utf8("value")).encode();
     private static final VersionVector FIRST_OF_A = VersionVector.of(new Dot(A, 1));
     private static final Duration LONG = Duration.ofMinutes(1);
+    private static final int MAPS = 20;
     private static final long DAY_MILLIS = 86_400_000;
 
     private final GossipThreads threads = GossipThreads.create("a", new ThreadOwner());
@@ -351,6 +352,57 @@ class ReplicaLoopTest {
         }
 
         assertThat(node.largestWriteBytes).isLessThan(6 << 20);
+    }
+
+    private static Bytes update(int map, String field, Bytes value) {
+        return new MergeCommand.UpdateMap(Bytes.utf8("map" + map), Map.of(Bytes.utf8(field), value), List.of())
+                .encode();
+    }
+
+    private void writeLargeMaps() {
+        Bytes large = Bytes.wrap(new byte[900_000]);
+        List<Bytes> maps = IntStream.range(0, MAPS)
+                .mapToObj(map -> update(map, "large", large))
+                .toList();
+        assertThat(write(maps, WriteConcern.ONE).join()).isInstanceOf(Committed.class);
+    }
+
+    /** Updates the large maps in turn, then puts a small key, and returns the sequence numbers. */
+    private List<Long> sequencesOfABurst(int updates) {
+        List<Bytes> commands = new ArrayList<>();
+        IntStream.range(0, updates).forEach(i -> commands.add(update(i % MAPS, "field" + i, Bytes.EMPTY)));
+        commands.add(PUT);
+        List<CompletableFuture<AppendOutcome>> outcomes = commands.stream()
+                .map(command -> new CompletableFuture<AppendOutcome>())
+                .toList();
+        loop.write(new ClientWrites.Request(
+                commands, WriteConcern.ONE, System.nanoTime() + LONG.toNanos(), (position, outcome) -> outcomes.get(
+                                position)
+                        .complete(outcome)));
+        return outcomes.stream()
+                .map(outcome -> ((Committed) outcome.join()).lsn().value())
+                .toList();
+    }
+
+    @Test
+    void aFewWritesToLargeKeysKeepTheirOrder() {
+        writeLargeMaps();
+
+        assertThat(sequencesOfABurst(2 * MAPS)).isSorted();
+    }
+
+    @Test
+    void aSmallWritePassesABurstOverLargeKeysWhoseOwnWritesKeepTheirOrder() {
+        writeLargeMaps();
+        int updates = 100 * MAPS;
+
+        List<Long> sequences = sequencesOfABurst(updates);
+
+        assertThat(sequences.get(updates)).isLessThan(updates / 2);
+        for (int i = MAPS; i < updates; i++) {
+            assertThat(sequences.get(i)).isGreaterThan(sequences.get(i - MAPS));
+        }
+        assertThat(loop.waitingBytes()).isZero();
     }
 
     @Test

@@ -60,8 +60,9 @@ public interface MultiMasterGroup {
     Optional<ReplicaRoster> roster();
 
     /**
-     * Logs and applies commands in their order. A command that is sent twice is applied twice. The LSN of a {@code Committed} outcome is
-     * the command's sequence number at this replica, and {@code missing} names the replicas that had not confirmed it at the timeout.
+     * Logs and applies commands in their order; only under overload may a command pass those for other keys. A command that is sent twice is
+     * applied twice. The LSN of a {@code Committed} outcome is the command's sequence number at this replica, and {@code missing} names the
+     * replicas that had not confirmed it at the timeout.
      */
     void write(List<Bytes> commands, WriteConcern concern, Duration timeout, Outcomes outcomes);
 

@@ -30,7 +30,8 @@ import java.util.concurrent.ExecutionException;
  *
  * <p>A multi-master shard has neither a leader nor sessions. The client uses the first of its seeds that serves the shard, which counts
  * as the {@link ReadPreference#PRIMARY}, and moves to another replica when that one fails. An append that may have reached a replica is
- * never sent again, and ends as {@code Indeterminate} if the answer is lost.
+ * never sent again, and ends as {@code Indeterminate} if the answer is lost. A replica that is overloaded by writes to large keys may log
+ * appends to other keys before them, as if it had refused them and they had been sent again.
  *
  * <p>A thread of the client completes the futures and runs their callbacks, in the order of the answers. If a callback blocks, further
  * threads complete the later futures, so callbacks must be thread-safe. Blocking methods never wait for a callback, and throw
