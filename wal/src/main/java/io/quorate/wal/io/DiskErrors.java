@@ -3,6 +3,7 @@ package io.quorate.wal.io;
 import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.Locale;
 
 /** Classifies the failures of file operations. API: internal. */
@@ -32,7 +33,10 @@ public final class DiskErrors {
         return new IOException(message, new CorruptFormatException(message));
     }
 
-    /** Returns whether stored bytes are wrong, missing or unreadable. A newer format, a lack of resources and a failed write do not count. */
+    /**
+     * Returns whether stored bytes are wrong, missing or unreadable. A newer format, a lack of resources or permissions, and a failed
+     * write do not count.
+     */
     public static boolean isDamage(Throwable failure) {
         return isDamage(failure, true);
     }
@@ -45,7 +49,9 @@ public final class DiskErrors {
     private static boolean isDamage(Throwable failure, boolean countsFailedReads) {
         boolean damage = false;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof UnsupportedVersionException || cause instanceof DurabilityException) {
+            if (cause instanceof UnsupportedVersionException
+                    || cause instanceof DurabilityException
+                    || cause instanceof AccessDeniedException) {
                 return false;
             }
             damage |= cause instanceof CorruptFormatException

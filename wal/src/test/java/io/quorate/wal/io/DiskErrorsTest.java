@@ -2,7 +2,9 @@ package io.quorate.wal.io;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.log.CorruptFormatException;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import org.junit.jupiter.api.Test;
 
 class DiskErrorsTest {
@@ -13,5 +15,12 @@ class DiskErrorsTest {
         assertThat(DiskErrors.isPermanentDamage(read)).isFalse();
         assertThat(DiskErrors.isPermanentDamage(DiskErrors.damage("a wrong checksum")))
                 .isTrue();
+    }
+
+    @Test
+    void aMissingPermissionIsNeverDamage() {
+        IOException denied = new AccessDeniedException("log");
+        assertThat(DiskErrors.isDamage(new CorruptFormatException("the log is refused", denied)))
+                .isFalse();
     }
 }

@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -75,8 +74,8 @@ public final class NodeDirectory implements AutoCloseable {
     public static NodeDirectory open(Path path, NodeId node, RandomGenerator random) {
         Path directory = path.toAbsolutePath().normalize();
         try {
+            checkContent(directory);
             DurableFiles.createDirectories(directory);
-            refuseForeignFiles(directory);
             FileChannel lock = lock(directory);
             try {
                 return openLocked(directory, lock, node, random);
@@ -86,6 +85,16 @@ public final class NodeDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             throw unusable(directory, e);
+        }
+    }
+
+    /** Foreign files are refused first, so that the advice on permissions never concerns a directory of something else. */
+    private static void checkContent(Path directory) throws IOException {
+        PermissionCheck permissions = new PermissionCheck(directory, new ProcessRights());
+        permissions.checkRoot();
+        if (Files.isDirectory(directory)) {
+            refuseForeignFiles(directory);
+            permissions.checkContent();
         }
     }
 
@@ -157,19 +166,15 @@ public final class NodeDirectory implements AutoCloseable {
      */
     public static void check(Path path, NodeId node) {
         Path directory = path.toAbsolutePath().normalize();
-        Path existing = directory;
-        while (!Files.exists(existing, LinkOption.NOFOLLOW_LINKS) && existing.getParent() != null) {
-            existing = existing.getParent();
-        }
         try {
+            checkContent(directory);
+            Path existing = PermissionCheck.nearestExisting(directory);
             if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
                 throw new IOException(existing + " is not a writable directory");
             }
             if (hasIdentity(directory)) {
                 identityOf(directory, node);
                 PlaceFile.refuseCopy(directory);
-            } else if (existing.equals(directory)) {
-                refuseForeignFiles(directory);
             }
         } catch (IOException e) {
             throw unusable(directory, e);

@@ -40,10 +40,6 @@ import org.slf4j.LoggerFactory;
 public final class Preflight {
     private static final Logger log = LoggerFactory.getLogger(Preflight.class);
 
-    /** The directories that replicas write to. A node that once ran as another user leaves some of them unwritable. */
-    private static final List<String> WRITTEN =
-            List.of("shards", "raft", "live", "committed", "engines", "checkpoints", "chunks");
-
     /**
      * What keeps a node from starting, or from being reached.
      *
@@ -155,8 +151,6 @@ public final class Preflight {
         Path directory = path.toAbsolutePath().normalize();
         try {
             NodeDirectory.check(directory, node);
-            unwritable(directory.resolve("LOCK")).ifPresent(text -> refuse("dataDirectory", text));
-            WRITTEN.forEach(name -> unwritable(directory.resolve(name)).ifPresent(this::warn));
             new OutboxFile(directory).check();
             checkSpace(directory, reserveBytes);
             return true;
@@ -164,12 +158,6 @@ public final class Preflight {
             refuse("dataDirectory", NodeProblems.describe(e));
             return false;
         }
-    }
-
-    private static Optional<String> unwritable(Path entry) {
-        return Files.exists(entry) && !Files.isWritable(entry)
-                ? Optional.of(entry + " is not writable; has the node run as another user?")
-                : Optional.empty();
     }
 
     /** A node that has been formatted starts on a full disk, so that an operator can remove shards. */
