@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyO
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -26,6 +27,8 @@ import io.quorate.wal.apply.SessionLimits;
 import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.log.Membership;
 import io.quorate.wal.log.ReplicatedLog;
+import io.quorate.wal.resource.BackgroundRead;
+import io.quorate.wal.resource.RateLimiter;
 import io.quorate.wal.resource.Slowdown;
 import io.quorate.wal.resource.Starvation;
 import io.quorate.wal.resource.Timeout;
@@ -283,6 +286,25 @@ class ArchitectureTest {
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.junit..", "net.jqwik..", "org.assertj..", "org.awaitility..", "ch.qos.logback..");
+
+    /** Transfers and compactions have their own budgets. The other exceptions are the slowest rates that a timeout allows for. */
+    @ArchTest
+    static final ArchRule backgroundRatesAreRowsOfOneTable = fields().that()
+            .areStatic()
+            .and()
+            .haveNameMatching(".*(?<!NANOS)_PER_SECOND")
+            .should()
+            .beDeclaredInClassesThat()
+            .haveNameMatching(
+                    ".*\\.(Transfer(Budget|Limits)|CompactionPace|S3ArchiveStore|ShipWindow|GrpcChunkNodes)|io\\.quorate\\.(cli|tests)\\..*");
+
+    @ArchTest
+    static final ArchRule backgroundRatesAndTheirLimiterKnowNoClockOrThread = noClasses()
+            .that()
+            .belongToAnyOf(BackgroundRead.class, RateLimiter.class)
+            .should()
+            .dependOnClassesThat(
+                    belongToAnyOf(System.class, Thread.class).or(resideInAPackage("java.util.concurrent..")));
 
     /** An executor drops periodic work at the first error, without a word. */
     @ArchTest

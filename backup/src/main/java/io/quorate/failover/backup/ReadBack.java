@@ -2,9 +2,9 @@ package io.quorate.failover.backup;
 
 import io.quorate.topology.ClusterId;
 import io.quorate.wal.archive.ArchiveDamagedException;
-import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.BackgroundRead;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -26,8 +26,6 @@ import java.util.zip.CRC32C;
 final class ReadBack {
     /** An object is not read again before all could have been read this many times. */
     private static final int SPARE_TIME = 8;
-    /** Bounds the requests as well as the bytes. */
-    private static final int MIN_OBJECT_BYTES = 64 << 10;
 
     private static final Reading UNREAD = new Reading(0, false);
 
@@ -74,8 +72,9 @@ final class ReadBack {
         learnFrom(backups, nowMillis);
         budgetBytes = bytes;
         long sizeBytes = backups.isEmpty() ? 0 : backups.get(0).info().sizeBytes();
-        long spanMillis =
-                Math.max(intervalMillis, SPARE_TIME * BackgroundRead.OLD_BACKUP.pauseMillis(sizeBytes, false));
+        long spanMillis = Math.max(
+                intervalMillis,
+                SPARE_TIME * BackgroundRead.OLD_BACKUP.timeFor(sizeBytes).toMillis());
         LongPredicate isRecent = millis -> millis > 0 && Math.abs(nowMillis - millis) < spanMillis;
         // Only the newest backup goes before all others, so that new ones cannot keep an old one from its turn.
         backups.subList(Math.min(1, backups.size()), backups.size()).sort(Comparator.comparingLong(ReadBack::sinceOf));
@@ -163,7 +162,7 @@ final class ReadBack {
                         ? root.below(piece.path()).content().get(Integer.toString(at.next))
                         : ObjectRun.itemsOf(root.content().get(piece.path() + "/" + at.next));
                 content.addTo(at.checksum);
-                budgetBytes -= Math.max(content.length(), MIN_OBJECT_BYTES);
+                budgetBytes -= Math.max(content.length(), BackgroundRead.MIN_REQUEST_BYTES);
             }
             intact = piece.crc32c()
                     .filter(crc -> crc != (int) at.checksum.getValue())

@@ -9,8 +9,9 @@ import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
-import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.resource.BackgroundRead;
+import io.quorate.wal.resource.RateLimiter;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -70,7 +71,7 @@ final class ScheduleLoop {
     private Optional<Duty> duty = Optional.empty();
     private Optional<Position> knownAt = Optional.empty();
     private volatile long checkDueNanos;
-    private long readSinceNanos = System.nanoTime() - READ_BURST.toNanos();
+    private final RateLimiter reads = new RateLimiter(READ_BURST, System.nanoTime() - READ_BURST.toNanos());
 
     private record Position(Generation generation, long lsn, boolean leads) {}
 
@@ -207,10 +208,8 @@ final class ScheduleLoop {
         long nowNanos = System.nanoTime();
         boolean backsUp = state.schedule().orElseThrow().isDue(System.currentTimeMillis());
         BackgroundRead rate = backsUp ? BackgroundRead.NEW_BACKUP : ReadBack.rateFor(backups);
-        long readBytes = rate.bytesPerSecond(node.threads().cpu().isBusy())
-                * Math.min(READ_BURST.toMillis(), (nowNanos - readSinceNanos) / 1_000_000)
-                / 1000;
-        readSinceNanos = nowNanos;
+        long readBytes =
+                reads.takeBytes(rate.bytesPerSecond(node.threads().cpu().isBusy()), nowNanos);
         CompletableFuture<ScheduleWorker.Outcome> outcome = new CompletableFuture<>();
         Thread thread = node.threads().task(node.self().node() + "-backup", Stop.FINISH, () -> {
             try (ClusterAdmin admin = NodeModules.admin(node, TIMEOUT, log::debug)) {

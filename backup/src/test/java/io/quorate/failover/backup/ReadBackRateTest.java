@@ -2,7 +2,7 @@ package io.quorate.failover.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.wal.engine.BackgroundRead;
+import io.quorate.wal.resource.BackgroundRead;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -2,6 +2,7 @@ package io.quorate.wal.archive;
 
 import io.quorate.wal.archive.RestorableEntries.Range;
 import io.quorate.wal.io.LocalizedDigits;
+import io.quorate.wal.resource.BackgroundRead;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,8 +26,6 @@ public final class ArchiveAudit {
     private static final long MIN_PAUSE_MILLIS = 10_000;
     /** S3 lists this many objects in one request. */
     private static final int PAGE_OBJECTS = 1000;
-    /** The average rate at which old pieces are read again. */
-    private static final long REREAD_BYTES_PER_SECOND = 64 << 10;
     /** Bounds the requests of reading again by those of writing. */
     private static final int REREAD_OBJECTS_PER_FLUSH = 8;
     /** A shorter pass is not worth a note; the next leader just repeats it. */
@@ -153,7 +152,9 @@ public final class ArchiveAudit {
         long flushMillis = Math.min(flush.toSeconds(), 3600) * 1000;
         return Math.max(
                 MIN_PAUSE_MILLIS,
-                Math.max(bytes / REREAD_BYTES_PER_SECOND * 1000, objects * flushMillis / REREAD_OBJECTS_PER_FLUSH));
+                Math.max(
+                        BackgroundRead.ARCHIVE_ON_AVERAGE.timeFor(bytes).toMillis(),
+                        objects * flushMillis / REREAD_OBJECTS_PER_FLUSH));
     }
 
     /** Plans to read all pieces, the newest first. */

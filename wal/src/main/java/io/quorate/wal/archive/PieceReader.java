@@ -1,6 +1,7 @@
 package io.quorate.wal.archive;
 
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.BackgroundRead;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,8 +18,6 @@ import java.util.zip.CRC32C;
 final class PieceReader {
     private static final long STEP_BYTES = 8 << 20;
     private static final long STEP_MILLIS = 250;
-    /** Bounds the requests as well as the bytes. */
-    private static final int MIN_OBJECT_BYTES = 64 << 10;
     /** A piece that the storage refuses this often counts as damaged. */
     private static final int MAX_FAILURES = 3;
 
@@ -116,7 +115,7 @@ final class PieceReader {
     private Optional<Result> advance(Archive archive, Cursor at) {
         ArchivePiece piece = at.piece;
         String object = piece.object(at.next);
-        readBytes += MIN_OBJECT_BYTES;
+        readBytes += BackgroundRead.MIN_REQUEST_BYTES;
         try {
             Optional<List<Bytes>> slices = archive.findSlices(object);
             if (slices.isEmpty()) {

@@ -1,6 +1,6 @@
 package io.quorate.wal.archive;
 
-import io.quorate.wal.engine.BackgroundRead;
+import io.quorate.wal.resource.BackgroundRead;
 
 /** Lets one of a node's archives be read back at a time, at the rate at which backups are. Thread-safe. */
 public final class ReadAllowance {
@@ -20,6 +20,6 @@ public final class ReadAllowance {
     }
 
     synchronized void release(long readBytes) {
-        busyMillis = BackgroundRead.ARCHIVE.pauseMillis(readBytes, false);
+        busyMillis = BackgroundRead.ARCHIVE.timeFor(readBytes).toMillis();
     }
 }

@@ -9,6 +9,7 @@ import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.engine.ThreadOwner.Stop;
+import io.quorate.wal.resource.BackgroundRead;
 import io.quorate.wal.stripe.StripedObjects.Listing;
 import io.quorate.wal.stripe.chunk.ChunkNodes;
 import io.quorate.wal.stripe.store.Rebuild;
@@ -59,8 +60,6 @@ public final class StripeKeeper {
     private static final Duration REST = Duration.ofMinutes(1);
 
     private static final UUID NODE = new UUID(0, 0);
-    private static final long BYTES_PER_SECOND = 20 << 20;
-    private static final long SCRUBBED_PER_SECOND = 10 << 20;
 
     private final ChunkNodes nodes;
     private final Supplier<Collection<HostedShard>> shards;
@@ -228,7 +227,7 @@ public final class StripeKeeper {
                                 new ShardObjects(
                                         shard, new DestroyedFiles(losses), outcome -> scrubOutcomes.accept(outcome)),
                                 nodes,
-                                SCRUBBED_PER_SECOND)));
+                                BackgroundRead.STRIPE_SCRUB.bytesPerSecond())));
     }
 
     /** Rebuilds, collects and moves log, where that is due; again and again while there is more log to move than one turn allows. */
@@ -271,7 +270,8 @@ public final class StripeKeeper {
 
     private void tier(HostedShard shard, StripedStore store) throws IOException {
         restsUntil.put(shard.descriptor().groupId(), clockNanos.getAsLong() + REST.toNanos());
-        moreLog |= new LogTiering(shard, store, BYTES_PER_SECOND, threads).run(endOfTurn(shard, TIERING_TURN));
+        moreLog |= new LogTiering(shard, store, BackgroundRead.LOG_TIERING.bytesPerSecond(), threads)
+                .run(endOfTurn(shard, TIERING_TURN));
         restsUntil.remove(shard.descriptor().groupId());
     }
 
@@ -279,7 +279,8 @@ public final class StripeKeeper {
         Survey survey = store.survey();
         Kept own = kept(shard);
         own.metrics.surveyed(survey);
-        Rebuild.Plan plan = new Rebuild.Plan(gone(survey), Set.of(), BYTES_PER_SECOND, true);
+        Rebuild.Plan plan =
+                new Rebuild.Plan(gone(survey), Set.of(), BackgroundRead.STRIPE_REBUILD.bytesPerSecond(), true);
         Rebuild.Report report = own.turns.rebuild(survey, plan, endOfTurn(shard, TURN));
         own.metrics.rebuilt(report);
         if (report.seats() > 0) {

@@ -1,5 +1,7 @@
 package io.quorate.wal.stripe.store;
 
+import io.quorate.wal.resource.RateLimiter;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
@@ -8,7 +10,7 @@ import java.util.function.LongSupplier;
 /** Keeps work in the background to so many bytes a second, and to a part of the time, by letting it wait. For one thread. */
 final class Pace {
     /** What was not used earlier than this is not made up for. */
-    private static final long MOST_BEHIND_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Duration MOST_BEHIND = Duration.ofSeconds(2);
 
     /** After a step that was long for another reason than a busy machine: a node has read a whole file. */
     private static final long MOST_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -17,8 +19,7 @@ final class Pace {
     private final LongConsumer parkNanos;
     private final long bytesPerSecond;
     private final int restsForWork;
-    /** When everything so far may be done. */
-    private long dueNanos;
+    private final RateLimiter limiter;
     /** Since when there was no wait. */
     private long workingSinceNanos;
 
@@ -40,8 +41,8 @@ final class Pace {
     Pace(long bytesPerSecond, int restsForWork, LongSupplier clockNanos, LongConsumer parkNanos) {
         this.clockNanos = clockNanos;
         this.parkNanos = parkNanos;
-        this.dueNanos = clockNanos.getAsLong();
-        this.workingSinceNanos = dueNanos;
+        this.workingSinceNanos = clockNanos.getAsLong();
+        this.limiter = new RateLimiter(MOST_BEHIND, workingSinceNanos);
         this.bytesPerSecond = bytesPerSecond;
         this.restsForWork = restsForWork;
     }
@@ -49,12 +50,8 @@ final class Pace {
     /** Waits until as many bytes more may have been worked on. */
     void spend(long bytes) {
         long now = clockNanos.getAsLong();
-        long rested = now + Math.min(MOST_REST_NANOS, restsForWork * (now - workingSinceNanos));
-        if (bytesPerSecond > 0) {
-            dueNanos = Math.max(dueNanos, now - MOST_BEHIND_NANOS)
-                    + (long) ((double) bytes / bytesPerSecond * TimeUnit.SECONDS.toNanos(1));
-            rested = Math.max(rested, dueNanos);
-        }
+        long restNanos = Math.min(MOST_REST_NANOS, restsForWork * (now - workingSinceNanos));
+        long rested = now + Math.max(restNanos, limiter.spend(bytes, bytesPerSecond, now));
         for (long left = rested - now; left > 0 && !Thread.currentThread().isInterrupted(); ) {
             parkNanos.accept(left);
             left = rested - clockNanos.getAsLong();

@@ -5,10 +5,12 @@ import io.quorate.statemachine.shard.multimaster.CheckpointedStore;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.RowDigest;
 import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.engine.CpuShortage;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.BackgroundRead;
+import io.quorate.wal.resource.RateLimiter;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -76,10 +78,12 @@ final class StateScan {
     /** @param throttled true for a background scan, of which a node runs one at a time */
     void run(boolean throttled, CpuShortage cpu) {
         KeyRange keys = range.orElseGet(KeyRange::whole);
+        RateLimiter limiter = new RateLimiter(Duration.ZERO, System.nanoTime());
         LongConsumer pause = costBytes -> {
             readBytes = keys.readBytes();
             if (throttled) {
-                LockSupport.parkNanos(BackgroundRead.COMPARISON.pauseNanos(costBytes, cpu.isBusy()));
+                long rate = BackgroundRead.COMPARISON.bytesPerSecond(cpu.isBusy());
+                LockSupport.parkNanos(limiter.spend(costBytes, rate, System.nanoTime()));
             }
         };
         pin.useSlicesOf(throttled ? THROTTLED_SLICE_BYTES : FAST_SLICE_BYTES);

@@ -5,15 +5,17 @@ import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.engine.BackgroundRead;
 import io.quorate.wal.engine.ConsensusEngine;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.resource.BackgroundRead;
+import io.quorate.wal.resource.RateLimiter;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -41,9 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Scrubber {
     private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
-
-    /** A small file costs a seek, so it counts as this much. */
-    private static final long MIN_FILE_BYTES = 64 << 10;
 
     private static final int REST_PER_WORK = 100;
     private static final long MIN_REST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -78,6 +77,7 @@ final class Scrubber {
     private final Deque<Pass> slow = new ArrayDeque<>();
     private final Set<UUID> underWay = new HashSet<>();
     private final Set<UUID> periodic = new HashSet<>();
+    private final RateLimiter limiter = new RateLimiter(Duration.ZERO, System.nanoTime());
     private long periodicSinceNanos;
     private boolean afterStart = true;
 
@@ -213,7 +213,7 @@ final class Scrubber {
     }
 
     static long restNanosAfterStart(long checkpointBytes) {
-        return restNanos(BackgroundRead.SCRUB.pauseNanos(checkpointBytes, false));
+        return restNanos(BackgroundRead.SCRUB.timeFor(checkpointBytes).toNanos());
     }
 
     private static long restNanos(long workNanos) {
@@ -373,18 +373,25 @@ final class Scrubber {
 
         /** Links and the fallback of an unread replica hold space, so a full disk lifts the pace while there are any. */
         private void pace(long bytes) {
-            boolean busy = host.executors().threads().cpu().isBusy();
             if (kind == Kind.OPERATOR || host.disk().isFull() && (kind == Kind.DEFERRED || Files.exists(readerLinks))) {
                 pause(0);
             } else if (kind == Kind.DEFERRED) {
-                pause(awaited.isEmpty() ? BackgroundRead.CHECK_AFTER_START.pauseMillis(bytes, busy) : 0);
+                keepTo(BackgroundRead.CHECK_AFTER_START, awaited.isEmpty() ? bytes : 0);
             } else {
-                long costBytes = Math.max(bytes, MIN_FILE_BYTES);
-                pause(BackgroundRead.SCRUB.pauseMillis(costBytes, busy));
+                long costBytes = Math.max(bytes, BackgroundRead.MIN_REQUEST_BYTES);
+                long pausedNanos = keepTo(BackgroundRead.SCRUB, costBytes);
                 // The time that a busy node adds must not also lengthen the rest after the pass.
-                periodicSinceNanos += BackgroundRead.SCRUB.pauseNanos(costBytes, busy)
-                        - BackgroundRead.SCRUB.pauseNanos(costBytes, false);
+                periodicSinceNanos +=
+                        pausedNanos - BackgroundRead.SCRUB.timeFor(costBytes).toNanos();
             }
+        }
+
+        /** Returns the nanoseconds of the pause. */
+        private long keepTo(BackgroundRead read, long bytes) {
+            long rate = read.bytesPerSecond(host.executors().threads().cpu().isBusy());
+            long nanos = limiter.spend(bytes, rate, System.nanoTime());
+            pause(TimeUnit.NANOSECONDS.toMillis(nanos));
+            return nanos;
         }
     }
 

@@ -1,4 +1,4 @@
-package io.quorate.wal.engine;
+package io.quorate.wal.resource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,8 +10,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BackgroundReadTest {
     @Test
     void aBusyNodeComparesAtAnEighthOfTheRate() {
-        assertThat(BackgroundRead.COMPARISON.pauseMillis(1 << 20, false)).isEqualTo(250);
-        assertThat(BackgroundRead.COMPARISON.pauseMillis(1 << 20, true)).isEqualTo(2000);
+        assertThat(BackgroundRead.COMPARISON.timeFor(1 << 20)).hasMillis(250);
+        assertThat(BackgroundRead.COMPARISON.bytesPerSecond(true)).isEqualTo(512 << 10);
     }
 
     @Test
@@ -22,11 +22,11 @@ class BackgroundReadTest {
     }
 
     @ParameterizedTest
-    @EnumSource
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "ARCHIVE_ON_AVERAGE")
     void aPassOverALargeStateEndsWithinDaysOnANodeThatIsAlwaysBusy(BackgroundRead read) {
         long bytes = 100L << 30;
 
-        assertThat(Duration.ofNanos(read.pauseNanos(bytes, true)))
+        assertThat(Duration.ofNanos(RateLimiter.nanosFor(bytes, read.bytesPerSecond(true))))
                 .isBetween(Duration.ofSeconds(bytes / read.bytesPerSecond(false)), Duration.ofDays(3));
     }
 }
