@@ -74,7 +74,7 @@ public final class MergeFunctions {
                 merged = Objects.requireNonNull(function.merge(key, merged, values.get(i)));
             }
             return Optional.of(merged);
-        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
+        } catch (Exception | Error e) {
             failed.accept(e);
             return Optional.empty();
         }

@@ -7,6 +7,7 @@ import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredOwnedKeys;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredWallClock;
+import io.quorate.statemachine.shard.apply.RequestFailures;
 import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateSnapshot;
@@ -21,7 +22,6 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
-import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.Inheritance;
@@ -34,7 +34,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
@@ -98,9 +97,7 @@ final class DrivenLeader implements AutoCloseable {
             return NamedKeys.objectionToCommand(
                     replica.namer(), replica.machine().ownedKeys(), command);
         } catch (IllegalArgumentException bad) {
-            return Optional.of(new Rejected(
-                    RejectReason.INVALID,
-                    Objects.requireNonNullElse(bad.getMessage(), "the application rejected the command")));
+            return Optional.of(RequestFailures.rejection(bad));
         }
     }
 

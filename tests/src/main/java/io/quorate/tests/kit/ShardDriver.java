@@ -2,6 +2,7 @@ package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.replica.StoredRepeats;
+import io.quorate.statemachine.shard.apply.RequestFailures;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
@@ -15,7 +16,6 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
-import io.quorate.wal.log.RejectReason;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -144,8 +144,7 @@ public final class ShardDriver implements AutoCloseable {
         try {
             return DrivenLeader.objection(leader.replica(), command);
         } catch (Exception | Error bug) {
-            return Optional.of(
-                    new Rejected(RejectReason.INVALID, "the application's check of the command failed: " + bug));
+            return Optional.of(RequestFailures.rejection(bug));
         }
     }
 
@@ -169,7 +168,8 @@ public final class ShardDriver implements AutoCloseable {
     }
 
     /**
-     * Answers a query from the present state. What the application throws is passed on.
+     * Answers a query from the present state. What the application throws is passed on, and the shard goes on serving. A node's client
+     * would get an {@code IllegalArgumentException} that names its class and message.
      *
      * @throws io.quorate.wal.log.ReadUnavailableException if the query names a key of another shard
      */

@@ -77,7 +77,9 @@ class EmbeddingTest {
 
         @Override
         public Bytes query(Bytes key, StateView state) {
-            return state.get(key).orElse(Bytes.utf8("0"));
+            return key.utf8().equals("bug")
+                    ? state.get(key).orElseThrow()
+                    : state.get(key).orElse(Bytes.utf8("0"));
         }
     }
 
@@ -150,6 +152,9 @@ class EmbeddingTest {
                                 client.io().send(Message.valueOf("apples 5")).getMessage());
                         assertThat(answer.value().utf8()).isEqualTo(Integer.toString(5 * life));
                         refusesWhatRatisWouldDeposeItsLeaderFor(client, server.getDivision(group.getGroupId()));
+                        assertThatThrownBy(() -> client.io().sendReadOnly(Message.valueOf("bug")))
+                                .isInstanceOf(StateMachineException.class)
+                                .hasMessageContaining("java.util.NoSuchElementException");
                         Message read = client.io()
                                 .sendReadOnly(Message.valueOf("apples"))
                                 .getMessage();

@@ -29,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Predicate;
@@ -283,6 +284,19 @@ class ShardDriverTest {
                 assertThat(half.apply("total").value().utf8()).isEqualTo("1");
                 assertThatIllegalStateException().isThrownBy(half::state);
             });
+        }
+    }
+
+    @Test
+    void aQueryThatFailsIsPassedOnAndHaltsNothing() {
+        try (ShardDriver bells = ShardDriver.of(() -> new Bells() {
+            @Override
+            public Bytes query(Bytes query, StateView view) {
+                return view.get(query).orElseThrow();
+            }
+        })) {
+            assertThatThrownBy(() -> bells.query("absent")).isInstanceOf(NoSuchElementException.class);
+            assertThat(bells.append(Bytes.utf8("a 1"))).isInstanceOf(Committed.class);
         }
     }
 }

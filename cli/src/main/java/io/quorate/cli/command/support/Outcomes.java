@@ -4,6 +4,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.RejectReason;
 
 /** Outcomes of appends, as exit codes. */
 public final class Outcomes {
@@ -18,9 +19,11 @@ public final class Outcomes {
             return committed;
         }
         if (outcome instanceof Rejected rejected) {
+            // An application's message may name the class of its exception.
+            String why =
+                    rejected.reason() == RejectReason.INVALID ? rejected.message() : Failures.plain(rejected.message());
             throw new CommandFailure(
-                    Failures.ofReason(rejected.reason()),
-                    Failures.plain(rejected.message()) + " [" + rejected.reason() + "]; it was not applied");
+                    Failures.ofReason(rejected.reason()), why + " [" + rejected.reason() + "]; it was not applied");
         }
         if (outcome instanceof Indeterminate indeterminate) {
             throw new CommandFailure(ExitCode.INDETERMINATE, Failures.plain(indeterminate.message()));

@@ -150,7 +150,8 @@ public interface Application {
      * Answers a query; called by many threads at once.
      *
      * @param view the state at one LSN: entries that are applied meanwhile are not seen
-     * @throws IllegalArgumentException if the query is malformed; its message goes to the client
+     * @throws IllegalArgumentException if the query is malformed; its message goes to the client. Any other exception is logged, and the
+     *     client gets its class and message. Only a failure of the store, which may be wrapped, makes the client ask another replica
      */
     Bytes query(Bytes query, StateView view);
 }

@@ -16,7 +16,11 @@ public interface Codec<T> {
     /** @throws IllegalArgumentException if the bytes are malformed; every replica must come to the same verdict */
     T decode(Bytes bytes);
 
-    /** Decodes an entry's command and passes it to the handler. A malformed command is refused, so that it halts no replica. */
+    /**
+     * Decodes an entry's command and passes it to the handler. A malformed command is refused, so that it halts no replica. Any other
+     * exception is a failure of {@link Application#apply}, because other replicas may decode the command. Call {@link #decode} in {@link
+     * Application#validate} to reject such a command before it is logged.
+     */
     default ApplyResult apply(LogEntry entry, Function<? super T, ApplyResult> handler) {
         T command;
         try {

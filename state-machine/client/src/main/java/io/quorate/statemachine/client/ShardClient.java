@@ -132,7 +132,7 @@ public interface ShardClient {
      *
      * @param timeout from 1 ms to 24 days
      * @return fails with {@link ReadUnavailableException} if no replica that the preference allows gives the
-     *     consistency in time, with {@link IllegalArgumentException} if the application refuses the query as malformed
+     *     consistency in time, with {@link IllegalArgumentException} if the application refuses the query as malformed or fails at it
      */
     CompletableFuture<QueryResult> query(
             Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout);
@@ -147,7 +147,7 @@ public interface ShardClient {
      *
      * @throws ReadUnavailableException if no replica gives the consistency in time, or the caller is
      *     interrupted
-     * @throws IllegalArgumentException if the application refuses the query as malformed
+     * @throws IllegalArgumentException if the application refuses the query as malformed, or fails at it
      * @throws IllegalStateException on the client's own threads, as in a callback
      */
     default QueryResult queryAndWait(Bytes query, ReadConsistency consistency, ReadPreference preference) {

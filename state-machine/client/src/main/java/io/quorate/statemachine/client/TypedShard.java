@@ -80,8 +80,7 @@ public final class TypedShard<Q, R> {
         try {
             return results.decode(committed.result().value());
         } catch (RuntimeException e) {
-            throw new NoResultException(
-                    "the command was applied, but its result cannot be decoded: " + e.getMessage(), outcome, e);
+            throw new NoResultException("the command was applied, but its result cannot be decoded: " + e, outcome, e);
         }
     }
 }

@@ -246,8 +246,12 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
     @Override
     public CompletableFuture<Message> query(Message request) {
         Bytes query = Bytes.wrap(request.getContent().asReadOnlyByteBuffer());
-        return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(
-                state().reader().query(query).value().buffer())));
+        try {
+            return CompletableFuture.completedFuture(Message.valueOf(UnsafeByteOperations.unsafeWrap(
+                    state().reader().query(query).value().buffer())));
+        } catch (IllegalArgumentException failure) { // Ratis' client would retry after any other kind of exception.
+            return CompletableFuture.failedFuture(new StateMachineException(failure.getMessage(), failure, false));
+        }
     }
 
     /** Makes a checkpoint now: without a host, Ratis says when. */

@@ -51,7 +51,7 @@ public interface HostedShard extends ReplicatedLog {
      * Asks the application, at the consistency asked for.
      *
      * @return fails with {@link io.quorate.wal.log.ReadUnavailableException} if the consistency cannot be had in time, with
-     *     {@link IllegalArgumentException} if the application refuses the query as malformed
+     *     {@link IllegalArgumentException} if the application refuses the query as malformed, or fails at it
      */
     CompletableFuture<QueryResult> query(Bytes query, ReadConsistency consistency, Duration timeout);
 

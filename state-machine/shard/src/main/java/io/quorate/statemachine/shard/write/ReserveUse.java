@@ -39,7 +39,7 @@ record ReserveUse(ShardContext shard) {
             Work work = Work.of("freesSpace", shard.descriptor().shard(), Work.Pace.PROMPT);
             return shard.node().executors().threads().watch().get(work, () -> shard.state()
                     .freesSpace(command));
-        } catch (RuntimeException malformed) {
+        } catch (Exception | Error malformed) {
             return false;
         }
     }

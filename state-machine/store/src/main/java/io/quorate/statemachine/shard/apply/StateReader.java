@@ -18,6 +18,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.apply.RecentOutcomes;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogRecord;
@@ -28,12 +29,14 @@ import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.slot.EntryOutcomes;
 import io.quorate.wal.slot.SlotCommand;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -41,6 +44,7 @@ import java.util.function.Supplier;
 public final class StateReader {
     private final Application application;
     private final boolean namesKeys;
+    private final RequestFailures failures;
     private final SharedUse use;
     private final Supplier<StateStore> store;
     private final Supplier<Standing> standing;
@@ -62,7 +66,13 @@ public final class StateReader {
     private volatile Optional<ArchiveMark> archiveMark = Optional.empty();
 
     /** @param store null while it is closed; only asked for in a use of it */
-    StateReader(Application application, SharedUse use, Supplier<StateStore> store, Supplier<Standing> standing) {
+    StateReader(
+            ShardId shard,
+            Application application,
+            SharedUse use,
+            Supplier<StateStore> store,
+            Supplier<Standing> standing) {
+        this.failures = new RequestFailures(shard);
         this.application = application;
         this.namesKeys = NamedKeys.areNamedBy(application);
         this.use = use;
@@ -103,12 +113,13 @@ public final class StateReader {
         StateStore open = enter();
         if (open instanceof OwnStateStore own) {
             try {
-                QueryResult result = own.query(query, () -> {
+                Runnable check = () -> {
                     checkWhole();
                     if (namesKeys) {
-                        NamedKeys.checkQuery(application, snapshots.ownedKeys(own.view(Keyspace.SYSTEM)), query);
+                        checkKeys(snapshots.ownedKeys(own.view(Keyspace.SYSTEM)), query);
                     }
-                });
+                };
+                QueryResult result = own.query(query, check, failures::inQuery);
                 return answer(result.applied(), result.value());
             } finally {
                 use.exit();
@@ -117,15 +128,20 @@ public final class StateReader {
         try (QuerySnapshots.Lease lease = snapshots.lease(open)) {
             checkWhole();
             if (namesKeys) {
-                NamedKeys.checkQuery(application, lease.ownedKeys(), query);
+                checkKeys(lease.ownedKeys(), query);
             }
             Bytes value = KvOwnership.appliesTo(application.name()) // Its pages are bounded.
                     ? application.query(query, KvOwnership.view(lease.ownedKeys(), lease.view()))
-                    : GuardedView.query(application, query, lease.view());
+                    : failures.inQuery(
+                            () -> WatchedView.query(lease.view(), view -> GuardedView.query(application, query, view)));
             return answer(lease.position().lsn(), value);
         } finally {
             use.exit();
         }
+    }
+
+    private void checkKeys(OwnedKeys owned, Bytes query) {
+        failures.inQuery(Executors.callable(() -> NamedKeys.checkQuery(application, owned, query)));
     }
 
     private QueryResult answer(Lsn applied, Bytes value) {

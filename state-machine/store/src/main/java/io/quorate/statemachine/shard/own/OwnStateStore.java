@@ -248,16 +248,26 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
         return query(query, () -> {});
     }
 
-    /** The same, after a check that runs while the state cannot change. A query on a view holds the lock only for that check. */
     public QueryResult query(Bytes query, Runnable check) {
-        return lock.inUse(() -> lock.shared(() -> begin(query, check)).call());
+        return query(query, check, OwnStateLock::call);
     }
 
-    private Callable<QueryResult> begin(Bytes query, Runnable check) throws Exception {
+    /** Runs the application's code, and decides what its failure means. */
+    public interface Calls {
+        <T> T call(Callable<T> code);
+    }
+
+    /** The same, after a check that runs while the state cannot change. A query on a view holds the lock only for that check. */
+    public QueryResult query(Bytes query, Runnable check, Calls calls) {
+        return lock.inUse(() -> lock.shared(() -> begin(query, check, calls)).call());
+    }
+
+    private Callable<QueryResult> begin(Bytes query, Runnable check, Calls calls) {
         check.run();
         Lsn lsn = rows.position().lsn();
-        Callable<Bytes> answer = point.query(query);
-        return () -> new QueryResult(lsn, answer.call());
+        Callable<Bytes> answer = calls.call(() -> point.query(query));
+        return () ->
+                new QueryResult(lsn, calls.call(() -> Objects.requireNonNull(answer.call(), "the answer is null")));
     }
 
     public Optional<Bytes> digest() {
