@@ -84,7 +84,9 @@ public final class GossipRebuild {
     private boolean answers(Peer member, ShardId name, List<String> warnings) {
         NodeStatus status;
         try {
-            status = calls.call(member, StatusRequest.STATUS, StatusRequest.of(name));
+            status = Attempts.unlessAbsent(
+                    "node " + member.id().node(),
+                    () -> calls.call(member, StatusRequest.STATUS, StatusRequest.of(name)));
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
             warnings.add(

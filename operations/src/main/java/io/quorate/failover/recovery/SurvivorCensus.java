@@ -54,6 +54,7 @@ final class SurvivorCensus {
         }
         all.silent().forEach(node -> asked.add(node.address()));
         all.silent().stream().filter(Census.Silent::denied).forEach(node -> visit(node.address()));
+        Set<String> askedAgain = new HashSet<>();
         List<String> more;
         Survivors survivors;
         do {
@@ -62,6 +63,9 @@ final class SurvivorCensus {
                     .candidates(reports.values().stream().flatMap(NodeReport::contacts))
                     .filter(asked::add)
                     .toList();
+            if (more.isEmpty()) { // One unanswered call must not refuse the plan.
+                more = survivors.unheard(named).filter(askedAgain::add).toList();
+            }
             more.forEach(this::visit);
         } while (!more.isEmpty());
         for (Map.Entry<PeerId, AdminException> failure : failures.entrySet()) {

@@ -141,6 +141,14 @@ final class Survivors {
                 .map(Peer::address);
     }
 
+    /** Returns the addresses of the known peers that have not answered, although they are not named as lost. */
+    Stream<String> unheard(Set<NodeId> named) {
+        return known().filter(peer -> !addresses.containsKey(peer.id())
+                        && !named.contains(peer.id().node())
+                        && !isFenced(peer.id()))
+                .map(Peer::address);
+    }
+
     boolean isFenced(PeerId peer) {
         return fenced.contains(peer);
     }

@@ -25,6 +25,7 @@ import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.VersionSupport;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -56,6 +57,41 @@ class UpgradeTest {
     private static void append(LocalCluster nodes, ShardId shard) {
         try (QuorateClient client = nodes.client()) {
             assertThat(client.shard(shard).appendAndWait(Bytes.utf8("text"))).isInstanceOf(Committed.class);
+        }
+    }
+
+    private static void assertMayPass(LocalCluster nodes, ShardId shard, String why) {
+        try (ClusterAdmin hurried =
+                new ClusterAdmin(nodes.addresses(), Optional.empty(), Duration.ofSeconds(5), line -> {})) {
+            assertThatThrownBy(() -> hurried.upgradeShard(shard, OptionalInt.empty(), false))
+                    .isInstanceOfSatisfying(
+                            AdminException.class,
+                            e -> assertThat(e.kind().mayPass()).isTrue())
+                    .hasMessageContaining(why);
+        }
+    }
+
+    @Test
+    void anUpgradeWaitsForAMemberThatDoesNotAnswer() throws IOException {
+        ShardId shard = new ShardId("early");
+        builds.putAll(Map.of("n1", Build.NEW, "n2", Build.NEW, "n3", Build.OLD));
+        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> new VersionedCounter(builds.get(node)))) {
+            nodes.startAll(3);
+            try (ClusterAdmin admin = nodes.admin()) {
+                admin.init(3);
+                admin.createShard(shard, VersionedCounter.NAME, List.of(), 3, SuiteEngine.consensus());
+                nodes.stop("n3");
+                append(nodes, shard);
+                assertMayPass(nodes, shard, "not raised to");
+
+                CompletableFuture<JsonNode> waiting =
+                        CompletableFuture.supplyAsync(() -> admin.upgradeShard(shard, OptionalInt.empty(), false));
+                builds.put("n3", Build.NEW);
+                nodes.start("n3");
+                waiting.join();
+
+                assertThat(applyVersion(admin, shard)).isEqualTo(2);
+            }
         }
     }
 
@@ -210,8 +246,7 @@ class UpgradeTest {
                 assertThatThrownBy(() -> admin.upgradeShard(META, OptionalInt.empty(), false))
                         .hasMessageContaining("node n9 has feature levels 1");
                 stranger.shutdownNow();
-                assertThatThrownBy(() -> admin.upgradeShard(META, OptionalInt.empty(), false))
-                        .hasMessageContaining("quorate nodes remove n9");
+                assertMayPass(nodes, META, "quorate nodes remove n9");
                 assertThat(featureLevel(admin)).isEqualTo(1);
 
                 admin.removeNode(new NodeId("n9"));

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
             "",
             "The new version is an entry of the log itself: every replica goes over to it at the same entry, so a rolling upgrade "
                     + "cannot make them differ. First restart all nodes with a build that has the new version; until this command "
-                    + "they go on with the old one. Refused, naming the member, while one does not have it or does not answer.",
+                    + "they go on with the old one. Refused, naming the member, while one does not have it. It waits for one that does not answer.",
             "",
             "The feature level, which determines what a log may hold, also rises to the newest that all members"
                     + " support. The level of 'meta' applies to the cluster: every node must support it, and older nodes can no"

@@ -11,6 +11,7 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.Credential;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.Census;
 import io.quorate.statemachine.node.ClusterAdmin;
@@ -99,7 +100,11 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
     @Override
     public void checkRunnable(SwitchoverOptions options, Connections connections) {
         try {
-            checkOperator(connections.to(options.standby(), options.standbyCluster()));
+            ClusterAdmin there = connections.to(options.standby(), options.standbyCluster());
+            Attempts.unlessAbsent("the standby's cluster", () -> {
+                checkOperator(there);
+                return there;
+            });
         } catch (AdminException e) {
             throw new AdminException(
                     AdminError.NEEDS_CALLER,
@@ -123,7 +128,10 @@ public final class SwitchoverKind implements ProcedureKind<SwitchoverOptions> {
     public static SwitchoverOptions authorize(SwitchoverOptions options, Credential caller, ClusterAdmin there) {
         ClusterCalls calls = NodeModules.calls(there);
         try {
-            calls.call(calls.locateLeader(ShardId.METADATA, List.of()).address(), NodeOps.CHECK_OPERATOR, caller);
+            Attempts.unlessAbsent(
+                    "the standby's cluster",
+                    () -> calls.call(
+                            calls.locateLeader(ShardId.METADATA, List.of()).address(), NodeOps.CHECK_OPERATOR, caller));
         } catch (AdminException e) {
             throw new AdminException(
                     AdminError.NEEDS_CALLER,

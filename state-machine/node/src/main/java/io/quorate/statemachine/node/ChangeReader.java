@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.node.ops.TailOperations;
@@ -16,6 +17,7 @@ import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /**
  * Reads the entries of a shard that took effect, with or without a slot. It stays with one replica until that fails, and then retries
@@ -71,7 +73,7 @@ public final class ChangeReader {
     }
 
     private Page read(LogOps.Watch request) {
-        Optional<Page> page = source.flatMap(address -> tryAt(address, request));
+        Optional<Page> page = source.flatMap(address -> tryTo(() -> readAt(address, request)));
         if (page.isPresent()) {
             return page.get();
         }
@@ -88,7 +90,9 @@ public final class ChangeReader {
             return switch (e.kind()) {
                 case TRUNCATED ->
                     leader.peers().stream()
-                            .flatMap(peer -> tryAt(peer.address(), request).stream())
+                            .flatMap(peer -> tryTo(() -> Attempts.unlessAbsent(
+                                            "node " + peer.id().node(), () -> readAt(peer.address(), request)))
+                                    .stream())
                             .findFirst()
                             .orElseThrow(() -> new AdminException(
                                     AdminError.POSITION_GONE,
@@ -107,9 +111,9 @@ public final class ChangeReader {
         }
     }
 
-    private Optional<Page> tryAt(String address, LogOps.Watch request) {
+    private static Optional<Page> tryTo(Supplier<Page> read) {
         try {
-            return Optional.of(readAt(address, request));
+            return Optional.of(read.get());
         } catch (AdminException onlyTheLeadersErrorCounts) {
             return Optional.empty();
         }

@@ -513,6 +513,9 @@ final class MemberChanges {
                 "voters of " + shard,
                 () -> RemainingVoters.look(calls, shard, leader, staying),
                 voters -> voters.areQuorum() && !voters.needOthers());
+        if (!remaining.areQuorum() || remaining.needOthers()) { // One unanswered call can use up that time.
+            remaining = RemainingVoters.look(calls, shard, leader, staying);
+        }
         if (remaining.areSettling()) {
             remaining = Attempts.settled(
                     calls.afterProgress(soon),

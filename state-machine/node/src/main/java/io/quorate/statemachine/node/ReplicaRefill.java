@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.admin.DiskRoom;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.rpc.ExpectedMembers;
 import io.quorate.statemachine.cluster.status.NodeStatus;
@@ -169,7 +170,8 @@ final class ReplicaRefill {
 
     private boolean isSound(Peer peer, ShardId shard) {
         try {
-            NodeStatus status = calls.call(peer, StatusRequest.STATUS, StatusRequest.of(shard));
+            NodeStatus status = Attempts.unlessAbsent(
+                    "node " + peer.id().node(), () -> calls.call(peer, StatusRequest.STATUS, StatusRequest.of(shard)));
             return !status.damaged().containsKey(shard.value())
                     && status.replica(shard).flatMap(ReplicaStatus::role).isPresent();
         } catch (AdminException e) {

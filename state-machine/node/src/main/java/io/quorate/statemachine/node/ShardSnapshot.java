@@ -1,6 +1,7 @@
 package io.quorate.statemachine.node;
 
 import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
@@ -75,7 +76,7 @@ public final class ShardSnapshot extends InputStream {
             }
         } catch (AdminException e) {
             throw new AdminException(
-                    "FAILED",
+                    Attempts.isSilence(e) ? e.error() : "FAILED",
                     "the snapshot of shard " + shard + " broke off: " + e.getMessage()
                             + ". Nothing of it is kept; take it again",
                     e);

@@ -177,7 +177,8 @@ public final class TypedAdmin {
 
     /**
      * Raises the version of the apply function by which a shard's entries are applied, and its feature level; refused while a
-     * member does not have it or does not answer. The feature level of {@code meta} is the cluster's: every node has to have it.
+     * member does not have it. A member that does not answer is waited for until the timeout.
+     * The feature level of {@code meta} is the cluster's: every node has to have it.
      * Other shards go above level 10 only as far as {@code meta} has.
      *
      * <p>It then waits until the members have checkpoints that no longer need older apply versions. {@link Upgrade#stillNeeded} names those that

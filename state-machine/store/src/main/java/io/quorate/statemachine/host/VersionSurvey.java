@@ -35,6 +35,11 @@ public record VersionSurvey(LogVersions agreed, Map<PeerId, VersionSupport> supp
         return objections;
     }
 
+    /** Returns true if nothing but the silence of members stands against these versions, so that a later attempt may succeed. API: internal. */
+    public boolean awaitsAnswers(LogVersions wanted) {
+        return !silent.isEmpty() && objections(wanted).size() == silent.size();
+    }
+
     /** The newest that all who answered have, and never less than what is in force. */
     public LogVersions newest() {
         int feature = support.values().stream()

@@ -8,6 +8,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.SkipOps;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.AdminProtocol;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminException;
@@ -32,6 +33,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
@@ -100,7 +102,9 @@ public final class EntrySkipping {
         for (Peer peer : shard.peers()) {
 
             try {
-                SkipOps.Halt parked = calls.call(peer, SkipOps.HALTED, new SkipOps.Group(shard.groupId()), STEP);
+                SkipOps.Halt parked = Attempts.unlessAbsent(
+                        "node " + peer.id().node(),
+                        () -> calls.call(peer, SkipOps.HALTED, new SkipOps.Group(shard.groupId()), STEP));
                 if (isParkedByApplication(parked, lsn)) {
                     return;
                 }
@@ -241,10 +245,11 @@ public final class EntrySkipping {
     }
 
     private SkipOps.Held hold(SkipRecord record, Peer peer, long deadline) {
-        SkipOps.Held held = calls.eventually(
-                Math.min(deadline, System.nanoTime() + ASKED_FOR.toNanos()),
-                "hold of entry " + record.lsn() + " on " + peer.id().node(),
-                () -> calls.call(peer, SkipOps.HOLD, SkipOps.Mark.of(record, peer.id()), STEP));
+        String what = "hold of entry " + record.lsn() + " on " + peer.id().node();
+        long until = Math.min(deadline, System.nanoTime() + ASKED_FOR.toNanos());
+        Supplier<SkipOps.Held> call = () -> calls.call(peer, SkipOps.HOLD, SkipOps.Mark.of(record, peer.id()), STEP);
+        // A single unanswered call takes longer than the member is asked for.
+        SkipOps.Held held = Attempts.unlessAbsent(what, () -> calls.eventually(until, what, call));
         progress.accept(peer.id().node() + " holds entry " + record.lsn());
         return held;
     }

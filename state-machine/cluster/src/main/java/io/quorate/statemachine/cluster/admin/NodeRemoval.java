@@ -172,7 +172,8 @@ public final class NodeRemoval {
 
     private Optional<NodeStatus> status(NodeRecord node) {
         try {
-            return Optional.of(calls.call(node.address(), StatusRequest.STATUS, StatusRequest.ALL));
+            return Optional.of(Attempts.unlessAbsent(
+                    "node " + node.node(), () -> calls.call(node.address(), StatusRequest.STATUS, StatusRequest.ALL)));
         } catch (AdminException e) {
             Attempts.rethrowIfDenied(e);
             progress.accept("taken for dead: " + e.getMessage());

@@ -9,7 +9,9 @@ import io.quorate.statemachine.cluster.protocol.AdminReplies.Versions;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.VersionNeed;
+import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Raises the versions of a shard's log. The feature level of the cluster's metadata is the cluster's: every node has to have it, also who is no
@@ -61,19 +64,38 @@ public final class VersionRaise {
         ShardId shard = MetadataShard.ID;
         Upgrade plan = ask(shard, named, applyVersion, true);
         int level = plan.wanted().featureLevel();
-        List<String> objections = new ArrayList<>(dryRun ? plan.objections() : List.of());
-        if (level > plan.before().featureLevel()) {
-            calls.nodes(calls.deadline()).forEach(node -> objection(node, level).ifPresent(objections::add));
-        }
+        boolean rises = level > plan.before().featureLevel();
         if (dryRun) {
+            List<String> objections = new ArrayList<>(plan.objections());
+            if (rises) {
+                objections(level, calls.deadline()).forEach(objection -> objections.add(objection.text()));
+            }
             return new Upgrade(plan.before(), plan.wanted(), objections, plan.lsn(), plan.raised());
         }
-        if (!objections.isEmpty()) {
-            throw new AdminException(
-                    "REFUSED",
-                    "the cluster was not raised to feature level " + level + ": " + String.join("; ", objections));
+        if (rises) {
+            long deadline = calls.deadline();
+            calls.eventually(deadline, "the feature levels of all nodes", () -> requireLevel(level, deadline));
         }
         return ask(shard, Optional.of(level), applyVersion, false);
+    }
+
+    private record Objection(String text, boolean mayPass) {}
+
+    private List<Objection> objections(int level, long deadline) {
+        return calls.nodes(deadline).stream()
+                .flatMap(node -> objection(node, level).stream())
+                .toList();
+    }
+
+    private int requireLevel(int level, long deadline) {
+        List<Objection> objections = objections(level, deadline);
+        if (objections.isEmpty()) {
+            return level;
+        }
+        throw new AdminException(
+                objections.stream().allMatch(Objection::mayPass) ? AdminError.UNREACHABLE : AdminError.REFUSED,
+                "the cluster was not raised to feature level " + level + ": "
+                        + objections.stream().map(Objection::text).collect(Collectors.joining("; ")));
     }
 
     private Upgrade finish(ShardId shard, Upgrade raise) {
@@ -86,17 +108,21 @@ public final class VersionRaise {
         return calls.onLeader(LogOps.RAISE, new LogOps.Raise(shard, level, version, Optional.of(dryRun)));
     }
 
-    private Optional<String> objection(NodeRecord record, int level) {
+    private Optional<Objection> objection(NodeRecord record, int level) {
         try {
             VersionRange levels =
                     calls.call(record.as(Role.VOTER), NodeOps.HELLO, EMPTY).featureLevels();
             return levels.contains(level)
                     ? Optional.empty()
-                    : Optional.of("node " + record.node() + " has feature levels " + levels
-                            + "; restart it with a build that has " + level);
+                    : Optional.of(new Objection(
+                            "node " + record.node() + " has feature levels " + levels
+                                    + "; restart it with a build that has " + level,
+                            false));
         } catch (AdminException silent) {
-            return Optional.of("node " + record.node() + " does not say what it has (" + silent.getMessage()
-                    + "); if it will not return, remove it with 'quorate nodes remove " + record.node() + "'");
+            return Optional.of(new Objection(
+                    "node " + record.node() + " does not say what it has (" + silent.getMessage()
+                            + "); if it will not return, remove it with 'quorate nodes remove " + record.node() + "'",
+                    Attempts.mayPass(silent)));
         }
     }
 }

@@ -56,6 +56,23 @@ public final class Attempts {
         });
     }
 
+    /**
+     * Makes a call whose failure the caller takes for the absence of a node. One unanswered call does not prove that, so a failure that may
+     * pass is thrown only after at least two calls and a second.
+     */
+    public static <T> T unlessAbsent(String what, Supplier<T> call) {
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(LONGEST_PAUSE_MILLIS);
+        try {
+            return call.get();
+        } catch (AdminException e) {
+            if (!mayPass(e)) {
+                throw e;
+            }
+            pause(System.nanoTime(), what);
+            return eventually(deadline, what, call);
+        }
+    }
+
     /** Looks again until things are as wanted, or the deadline has come: the last look. */
     public static <T> T settled(long deadline, String what, Supplier<T> look, Predicate<T> wanted) {
         long began = System.nanoTime();
@@ -76,7 +93,7 @@ public final class Attempts {
 
     /** The last try may have had no time left and say so only: what was said before is why it took so long. */
     private static AdminException withReason(AdminException last, AdminException before) {
-        return hasReason(last)
+        return hasReason(last) || last.getMessage().equals(before.getMessage())
                 ? last
                 : new AdminException(last.error(), last.getMessage() + "; before that: " + before.getMessage(), last);
     }

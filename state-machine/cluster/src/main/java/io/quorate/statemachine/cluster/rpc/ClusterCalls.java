@@ -73,8 +73,13 @@ public final class ClusterCalls implements AutoCloseable {
     private final NewestGenerations newest = new NewestGenerations();
     private final List<String> seeds;
     private final Duration patience;
-    /** Until when somebody must have answered. */
-    private final long reachedBy;
+    private final Duration reach;
+
+    /** Until when somebody must have answered. Guarded by this. */
+    private long reachedBy;
+
+    /** Whether no node has answered the latest search. */
+    private volatile boolean unanswered;
 
     private final Consumer<String> progress;
     private final ThreadOwner threads;
@@ -107,6 +112,7 @@ public final class ClusterCalls implements AutoCloseable {
         this.client = client;
         this.seeds = seeds;
         this.patience = patience;
+        this.reach = reach;
         this.reachedBy = System.nanoTime() + reach.toNanos();
         this.progress = progress;
         this.threads = client.threads().child();
@@ -252,7 +258,11 @@ public final class ClusterCalls implements AutoCloseable {
                 .join();
         return new NodeWalk(
                 named, address -> (asked.containsKey(address) ? asked.get(address) : askStatus(address, wanted, step))
-                        .thenApply(status -> newest.note(binding.checked(address, status.cluster(), status))));
+                        .thenApply(status -> {
+                            NodeStatus own = binding.checked(address, status.cluster(), status);
+                            unanswered = false;
+                            return newest.note(own);
+                        }));
     }
 
     private CompletableFuture<NodeStatus> askStatus(String address, StatusRequest wanted, Duration step) {
@@ -463,7 +473,7 @@ public final class ClusterCalls implements AutoCloseable {
                 silent.forEach(failure -> tell(failure.getMessage()));
             }
             throw new AdminException(
-                    hopeless ? AdminClient.WRONG_SETTINGS : isGivenUp() ? NO_NODE : AdminClient.UNREACHABLE, why);
+                    hopeless ? AdminClient.WRONG_SETTINGS : givesUp() ? NO_NODE : AdminClient.UNREACHABLE, why);
         }
         throw new AdminException(
                 silent.isEmpty() ? "NO_CLUSTER" : "NOT_INITIALIZED",
@@ -472,9 +482,16 @@ public final class ClusterCalls implements AutoCloseable {
                         + (silent.isEmpty() ? "" : ". Others do not answer: " + why));
     }
 
-    /** Nobody has ever answered, and long enough. */
-    private boolean isGivenUp() {
-        return known.isEmpty() && System.nanoTime() - reachedBy >= 0;
+    /** Notes that no node has answered a search. Returns true if that has happened repeatedly, and no shard has ever been found. */
+    private synchronized boolean givesUp() {
+        long now = System.nanoTime();
+        boolean repeated = unanswered;
+        if (!repeated) { // An instance may be first used long after it was made.
+            reachedBy = Math.max(reachedBy, now + reach.minus(STEP).toNanos());
+        }
+        boolean over = repeated && known.isEmpty() && now - reachedBy >= 0;
+        unanswered = !over;
+        return over;
     }
 
     /** Id of the cluster, by the word of any node. */

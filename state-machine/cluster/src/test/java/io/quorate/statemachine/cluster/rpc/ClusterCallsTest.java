@@ -99,4 +99,24 @@ class ClusterCallsTest {
             server.shutdownNow();
         }
     }
+
+    @Test
+    void aCallerDoesNotGiveUpAfterOneUnansweredSearch() throws IOException {
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(new AdminService((operation, json, principal) -> {
+                    throw new AdminException(AdminClient.NO_ANSWER, "frozen");
+                }))
+                .build()
+                .start();
+        List<String> seeds = List.of("127.0.0.1:" + server.getPort());
+        try (ClusterCalls calls = new ClusterCalls(seeds, Optional.empty(), TIMEOUT, Duration.ZERO, line -> {})) {
+            for (String error : List.of("UNREACHABLE", "NO_NODE")) {
+                assertThatThrownBy(calls::cluster)
+                        .isInstanceOfSatisfying(
+                                AdminException.class, e -> assertThat(e.error()).isEqualTo(error));
+            }
+        } finally {
+            server.shutdownNow();
+        }
+    }
 }

@@ -9,6 +9,7 @@ import io.quorate.statemachine.service.AdminException;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ReachedNodeRetryTest {
@@ -32,14 +33,26 @@ class ReachedNodeRetryTest {
 
     /** Calls a node that answers after these errors. The time to reach it has already run out. */
     private JsonNode call(Duration timeout, String... errors) {
-        Iterator<String> remaining = List.of(errors).iterator();
         long now = System.nanoTime();
-        return Attempts.eventuallyIfReached(now, now + timeout.toNanos(), "the node", () -> {
+        return Attempts.eventuallyIfReached(now, now + timeout.toNanos(), "the node", failingWith(errors));
+    }
+
+    @Test
+    void oneUnansweredCallDoesNotMakeANodeAbsentButARefusalIsNotRepeated() {
+        assertThat(Attempts.unlessAbsent("the node", failingWith(AdminClient.NO_ANSWER)))
+                .isSameAs(answer);
+        assertThatThrownBy(() -> Attempts.unlessAbsent("the node", failingWith("REFUSED")))
+                .hasMessage("REFUSED");
+    }
+
+    private Supplier<JsonNode> failingWith(String... errors) {
+        Iterator<String> remaining = List.of(errors).iterator();
+        return () -> {
             if (remaining.hasNext()) {
                 String error = remaining.next();
                 throw new AdminException(error, error);
             }
             return answer;
-        });
+        };
     }
 }

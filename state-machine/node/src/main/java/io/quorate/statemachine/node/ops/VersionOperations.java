@@ -10,6 +10,7 @@ import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.host.VersionSurvey;
+import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.wal.log.AppendOutcome;
@@ -60,11 +61,22 @@ public final class VersionOperations {
         if (request.dryRun().orElse(false)) {
             return new Upgrade(survey.agreed(), wanted, objections, Optional.empty(), false);
         }
+        if (changes && survey.awaitsAnswers(wanted)) { // A silent member may have less than those that answered.
+            throw new AdminException(
+                    AdminError.UNREACHABLE, "not raised to " + wanted + ": " + String.join("; ", objections));
+        }
         // Without a change nothing is written: the versions are already in force, as in a new metadata shard.
         Lsn lsn = changes || request.repeats()
-                ? new Lsn(committed(shard.raiseVersions(wanted, timeout).join(), "the versions were raised"))
+                ? raised(shard.raiseVersions(wanted, timeout).join())
                 : shard.status().applied();
         return new Upgrade(survey.agreed(), wanted, objections, Optional.of(lsn), changes);
+    }
+
+    private static Lsn raised(AppendOutcome outcome) {
+        if (outcome instanceof Rejected rejected && rejected.reason() == RejectReason.UNAVAILABLE) {
+            throw new AdminException(AdminError.UNREACHABLE, rejected.message());
+        }
+        return new Lsn(committed(outcome, "the versions were raised"));
     }
 
     /** Returns what a replica reports about the apply versions that are needed; empty for a witness or a gossip replica. */

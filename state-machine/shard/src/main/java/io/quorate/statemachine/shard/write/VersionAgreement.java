@@ -65,7 +65,8 @@ public final class VersionAgreement {
             List<String> objections = survey.objections(wanted);
             if (!objections.isEmpty()) {
                 String why = "not raised to " + wanted + ": " + String.join("; ", objections);
-                return CompletableFuture.completedFuture(new Rejected(RejectReason.INVALID, why));
+                RejectReason reason = survey.awaitsAnswers(wanted) ? RejectReason.UNAVAILABLE : RejectReason.INVALID;
+                return CompletableFuture.completedFuture(new Rejected(reason, why));
             }
             return append.apply(LogRecord.sessionless(EntryKind.VERSIONS, wanted.encode()));
         });
