@@ -29,6 +29,7 @@ import io.quorate.statemachine.node.NodeBuilder;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.node.check.Preflight;
+import io.quorate.statemachine.node.ops.ConnectionLimitModule;
 import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.shard.compare.ReplicaComparisons;
 import io.quorate.statemachine.ship.HttpShipping;
@@ -127,6 +128,8 @@ public final class QuorateServer implements AutoCloseable {
         BackupMetrics.register(metrics, BackupScheduler.start(opened, settings.backups));
         NodeModules.attach(opened, usage);
         NodeModules.attach(opened, api);
+        http.ifPresent(server ->
+                NodeModules.attach(opened, new ConnectionLimitModule("HTTP change streams", server::refusesStreams)));
         NodeModules.attach(opened, new RuntimeSupport(samples));
         health.watch(opened.identity().peer(), () -> opened.host().filter(host -> opened.isFormed()), opened::problem);
         List<String> backupPlaces = settings.backups.places();

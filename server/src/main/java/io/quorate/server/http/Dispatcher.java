@@ -339,4 +339,8 @@ final class Dispatcher {
         }
         return stream.ended();
     }
+
+    boolean refusesStreams() {
+        return queues.get(Lane.STREAMS).isFull();
+    }
 }

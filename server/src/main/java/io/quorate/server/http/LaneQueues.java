@@ -131,6 +131,10 @@ final class LaneQueues {
         return ticket;
     }
 
+    synchronized boolean isFull() {
+        return freePlaces == 0;
+    }
+
     /** Gives back the place of a request that has ended, whether it ran or not. */
     void leave(Ticket ticket) {
         admit(release(ticket));

@@ -50,8 +50,10 @@ public final class NodeHttpServer implements AutoCloseable {
     private final Server server;
     private final InetSocketAddress address;
     private final AcceptedRequests accepted;
+    private final Dispatcher dispatcher;
 
-    private NodeHttpServer(Server server, InetSocketAddress address, AcceptedRequests accepted) {
+    private NodeHttpServer(Server server, InetSocketAddress address, AcceptedRequests accepted, Dispatcher dispatcher) {
+        this.dispatcher = dispatcher;
         this.accepted = accepted;
         this.server = server;
         this.address = address;
@@ -128,7 +130,12 @@ public final class NodeHttpServer implements AutoCloseable {
                     e);
         }
         return new NodeHttpServer(
-                server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()), accepted);
+                server, new InetSocketAddress(address.getAddress(), connector.getLocalPort()), accepted, dispatcher);
+    }
+
+    /** Returns true while a further change stream would be refused. */
+    public boolean refusesStreams() {
+        return dispatcher.refusesStreams();
     }
 
     private static QueuedThreadPool threads() {

@@ -163,6 +163,18 @@ public final class WriterSessions {
         }
     }
 
+    /** Returns which of the limits that all writers share is reached, if any. */
+    public Optional<String> exhaustedLimit() {
+        if (isFull()) {
+            return Optional.of(
+                    "has its limit of " + limits.maxSessions() + " writer sessions, so no new client can write");
+        }
+        return totalBytes < limits.maxTotalBytes()
+                ? Optional.empty()
+                : Optional.of("has its limit of " + limits.maxTotalBytes()
+                        + " bytes of results that writers have not acknowledged, so it rejects writes");
+    }
+
     boolean isFull() {
         return sessions.size() >= limits.maxSessions();
     }

@@ -222,4 +222,16 @@ class BatchSequencerTest {
         assertThatIllegalArgumentException().isThrownBy(() -> new SessionLimits(1, 1, 1, 0, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> new SessionLimits(1, 1, 1, 1, 0));
     }
+
+    @Test
+    void namesTheLimitThatRefusesAllWriters() {
+        apply(0, open(50));
+        assertThat(sessions.exhaustedLimit()).isEmpty();
+        apply(0, LogRecord.of(EntryKind.USER, new WriterId(1), 1, 0, Bytes.wrap(new byte[10_000])));
+        assertThat(sessions.exhaustedLimit().orElseThrow()).contains("10000 bytes of results");
+        apply(0, of(EntryKind.SESSION_TOUCH, 1, 2, 1));
+        assertThat(sessions.exhaustedLimit()).isEmpty();
+        apply(0, open(50));
+        assertThat(sessions.exhaustedLimit().orElseThrow()).contains("2 writer sessions");
+    }
 }

@@ -280,6 +280,10 @@ final class ClientLoop {
         shards.add(shard);
     }
 
+    void forget(ShardHandle shard) {
+        shards.remove(shard);
+    }
+
     /** The connection to a node, which may still be on its way up. */
     NodeConnection connect(String address) {
         NodeConnection known = connections.get(address);

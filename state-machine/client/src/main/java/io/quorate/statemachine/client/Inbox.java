@@ -57,6 +57,12 @@ final class Inbox<T> {
         return taken;
     }
 
+    /** Closes it unless a request waits, and returns whether it did. */
+    synchronized boolean closeIfEmpty() {
+        closed |= waiting.isEmpty();
+        return closed;
+    }
+
     synchronized void close() {
         closed = true;
     }

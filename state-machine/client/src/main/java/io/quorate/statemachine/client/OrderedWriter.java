@@ -5,7 +5,10 @@ import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.RejectReason;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Appends to one shard in the order of the calls, and stops at the first append that fails, so that the log holds a prefix of what
@@ -16,16 +19,26 @@ import java.util.concurrent.CompletableFuture;
  * by later ones. Entries of other writers may lie between those of this one. A command that the application refuses is committed,
  * and does not stop the writer; one that its {@code validate} rejects does.
  *
+ * <p>The writer gives its session back when it is closed, or two seconds after its last outcome. A later append opens another one.
+ *
  * <p>A leader of release 0.4 or earlier can, in rare cases, log an append after one that it has refused. The LSNs of the outcomes
  * show that.
  */
-public final class OrderedWriter {
-    private final ShardHandle handle;
-    /** Whether an append is known to have failed; the handle does not see those that the client has no room for. */
-    private boolean failed;
+public final class OrderedWriter implements AutoCloseable {
+    private static final Rejected FAILED =
+            new Rejected(RejectReason.INVALID, "an earlier append of this ordered writer failed");
 
-    OrderedWriter(ShardHandle handle) {
-        this.handle = handle;
+    /** Returns empty once the client is closed. */
+    private final Supplier<Optional<ShardHandle>> handles;
+
+    /** Empty before the first append. It closes itself when it is unused, so that the client keeps nothing of a forgotten writer. */
+    private Optional<ShardHandle> handle = Optional.empty();
+
+    /** Why the writer takes no more appends; the handle does not see those that the client has no room for. */
+    private Optional<Rejected> refusal = Optional.empty();
+
+    OrderedWriter(Supplier<Optional<ShardHandle>> handles) {
+        this.handles = handles;
     }
 
     /**
@@ -35,12 +48,37 @@ public final class OrderedWriter {
      *     any more: each ends as {@link Rejected} unless an attempt was already on its way.
      */
     public synchronized CompletableFuture<AppendOutcome> append(Bytes command) {
-        if (failed) {
-            return CompletableFuture.completedFuture(
-                    new Rejected(RejectReason.INVALID, "an earlier append of this ordered writer failed"));
+        Objects.requireNonNull(command, "command");
+        if (refusal.isPresent()) {
+            return CompletableFuture.completedFuture(refusal.get());
         }
-        CompletableFuture<AppendOutcome> outcome = handle.append(command);
-        failed = outcome.isDone() && !(outcome.join() instanceof Committed);
+        CompletableFuture<AppendOutcome> outcome =
+                handle.flatMap(open -> open.appendUnlessClosed(command)).orElseGet(() -> appendToNewHandle(command));
+        if (outcome.isDone() && !(outcome.join() instanceof Committed)) {
+            stop(FAILED);
+        }
         return outcome;
+    }
+
+    private CompletableFuture<AppendOutcome> appendToNewHandle(Bytes command) {
+        if (handle.filter(ShardHandle::hasFailed).isPresent()) {
+            return CompletableFuture.completedFuture(FAILED);
+        }
+        handle = handles.get();
+        return handle.map(open -> open.append(command))
+                .orElseGet(() -> CompletableFuture.completedFuture(ShardHandle.CLOSED));
+    }
+
+    /** Rejects later appends, and gives the session back once the earlier ones have ended. It does not wait for that. Idempotent. */
+    @Override
+    public synchronized void close() {
+        stop(new Rejected(RejectReason.INVALID, "this ordered writer is closed"));
+    }
+
+    private void stop(Rejected why) {
+        if (refusal.isEmpty()) {
+            refusal = Optional.of(why);
+            handle.ifPresent(ShardHandle::abandon);
+        }
     }
 }

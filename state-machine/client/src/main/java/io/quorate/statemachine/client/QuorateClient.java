@@ -76,13 +76,21 @@ public final class QuorateClient implements AutoCloseable {
     }
 
     /**
-     * Makes a writer that keeps the order of its appends and leaves no gap. Each call makes another one, with a writer session of its
-     * own that lasts until the client is closed.
+     * Makes a writer that keeps the order of its appends and leaves no gap. Each call makes another one. It has a writer session of its
+     * own while it is in use, and a shard allows 10,000 of those.
      *
      * @throws IllegalStateException if the client is closed
      */
     public OrderedWriter orderedWriter(ShardId shard) {
-        return new OrderedWriter(open(shard, true));
+        Objects.requireNonNull(shard, "shard");
+        if (isClosed()) {
+            throw new IllegalStateException("the client is closed");
+        }
+        return new OrderedWriter(() -> openOrdered(shard));
+    }
+
+    private synchronized Optional<ShardHandle> openOrdered(ShardId shard) {
+        return closed ? Optional.empty() : Optional.of(open(shard, true));
     }
 
     private synchronized ShardHandle open(ShardId shard, boolean ordered) {

@@ -24,15 +24,22 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /** One shard's core and its connections to the world: callers on one side, nodes on the other. */
 final class ShardHandle implements ShardClient {
+    static final Rejected CLOSED = new Rejected(RejectReason.UNAVAILABLE, "the client is closed");
+
     private static final int MESSAGES_IN_FLIGHT = 4;
     private static final long LONGEST_GATHERING_NANOS = 500_000;
+
+    /** A program may make an ordered writer for each job, so their sessions must not last as long as that of a client. */
+    private static final long ORDERED_IDLE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ShardId id;
     private final ClientLoop loop;
@@ -51,6 +58,17 @@ final class ShardHandle implements ShardClient {
     private boolean quiet = true;
 
     private boolean closed;
+
+    /** The appends that the core has and has not finished. */
+    private int unfinished;
+
+    /** When an ordered handle is closed, unless it has appends then. */
+    private OptionalLong releaseAtNanos = OptionalLong.empty();
+
+    /** Whether an append of an ordered handle has ended without being committed. */
+    private volatile boolean failed;
+
+    private volatile boolean abandoned;
 
     /** @param ordered whether it serves an {@link OrderedWriter} */
     ShardHandle(ShardId id, ClientLoop loop, boolean ordered) {
@@ -77,6 +95,21 @@ final class ShardHandle implements ShardClient {
 
     boolean isOrdered() {
         return ordered;
+    }
+
+    /** Closes an ordered handle as soon as its appends have ended. The caller makes no further ones. */
+    void abandon() {
+        abandoned = true;
+        loop.execute(this::takeAppends);
+    }
+
+    boolean hasFailed() {
+        return failed;
+    }
+
+    /** Returns empty if the handle is closed. Unless the client is closed too, all earlier appends have ended then. */
+    Optional<CompletableFuture<AppendOutcome>> appendUnlessClosed(Bytes command) {
+        return offer(command, Optional.empty(), AppendConditions.NONE, config.timeout(), loop.newFuture());
     }
 
     @Override
@@ -110,27 +143,33 @@ final class ShardHandle implements ShardClient {
             AppendConditions conditions,
             Duration timeout,
             CompletableFuture<AppendOutcome> future) {
+        return offer(command, concern, conditions, timeout, future)
+                .orElseGet(() -> CompletableFuture.completedFuture(CLOSED));
+    }
+
+    private Optional<CompletableFuture<AppendOutcome>> offer(
+            Bytes command,
+            Optional<WriteConcern> concern,
+            AppendConditions conditions,
+            Duration timeout,
+            CompletableFuture<AppendOutcome> future) {
         long deadlineNanos =
                 System.nanoTime() + ClientConfig.checkTimeout(timeout).toNanos();
         PendingAppend append = new PendingAppend(command, concern, conditions, deadlineNanos, future);
         int bytes = append.length();
         Optional<Rejected> refusal = admit(bytes, future, deadlineNanos);
         if (refusal.isPresent()) {
-            return CompletableFuture.completedFuture(refusal.get());
+            return Optional.of(CompletableFuture.completedFuture(refusal.get()));
         }
         Inbox.Added added = appends.add(append);
         if (added == Inbox.Added.CLOSED) {
             loop.admission().giveBack(1, bytes);
-            return CompletableFuture.completedFuture(closed());
+            return Optional.empty();
         }
         if (added == Inbox.Added.FIRST) {
             loop.wake(this::takeAppends);
         }
-        return append.future();
-    }
-
-    private static Rejected closed() {
-        return new Rejected(RejectReason.UNAVAILABLE, "the client is closed");
+        return Optional.of(append.future());
     }
 
     /** Takes room for a request; empty if it was taken. */
@@ -208,7 +247,7 @@ final class ShardHandle implements ShardClient {
         Inbox.Added added = queries.add(pending);
         if (added == Inbox.Added.CLOSED) {
             loop.admission().giveBack(1, query.length());
-            return failed(closed());
+            return failed(CLOSED);
         }
         if (added == Inbox.Added.FIRST) {
             loop.wake(this::takeQueries);
@@ -242,6 +281,7 @@ final class ShardHandle implements ShardClient {
             List<PendingAppend> taken = appends.takeAll();
             quiet = taken.isEmpty();
             if (!quiet) {
+                unfinished += taken.size();
                 step(new ShardEvent.Submitted(taken));
             }
             loop.pumpLater(this);
@@ -265,7 +305,7 @@ final class ShardHandle implements ShardClient {
                 send(send);
                 sent = true;
             } else if (action instanceof ShardAction.Finish finish) {
-                loop.finishAppends(finish.appends());
+                finished(finish.appends());
             } else if (action instanceof ShardAction.Ask ask) {
                 ask(ask);
                 sent = true;
@@ -280,6 +320,15 @@ final class ShardHandle implements ShardClient {
             }
         }
         return sent;
+    }
+
+    private void finished(List<Append> done) {
+        unfinished -= done.size();
+        if (ordered) {
+            failed |= done.stream().anyMatch(append -> !(append.outcome() instanceof AppendOutcome.Committed));
+            releaseAtNanos = OptionalLong.of(loop.now() + ORDERED_IDLE_NANOS);
+        }
+        loop.finishAppends(done);
     }
 
     /** Asks the leader for the shard's members. A shard without a known leader is searching, or has not been used. */
@@ -369,6 +418,13 @@ final class ShardHandle implements ShardClient {
         if (closed) {
             return; // all is answered, and a timer would outlive the client where threads are shared
         }
+        OptionalLong release = unfinished == 0 ? releaseAtNanos : OptionalLong.empty();
+        boolean unused = unfinished == 0 && abandoned || release.isPresent() && release.getAsLong() - loop.now() <= 0;
+        if (unused && appends.closeIfEmpty()) {
+            close();
+            loop.forget(this);
+            return;
+        }
         for (String address : core.wantsToSendTo(loop.now())) {
             NodeConnection connection = loop.connect(address);
             boolean sent = true;
@@ -382,6 +438,7 @@ final class ShardHandle implements ShardClient {
             }
         }
         timer.wakeAt(core.wakeAtNanos(loop.now()));
+        release.ifPresent(timer::wakeAt);
         gather();
     }
 

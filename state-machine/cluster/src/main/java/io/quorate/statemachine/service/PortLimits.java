@@ -65,6 +65,11 @@ public final class PortLimits extends ServerStreamTracer.Factory implements Serv
         return services.getOrDefault(service, nodes).buffers().totalBytes();
     }
 
+    /** Returns true while the stream of a further client would be refused. */
+    boolean refusesClients() {
+        return services.get(QuorateMethods.CLIENT_SERVICE).calls().availablePermits() == 0;
+    }
+
     private Service serviceOf(String method) {
         return services.getOrDefault(
                 Objects.requireNonNullElse(MethodDescriptor.extractFullServiceName(method), ""), nodes);

@@ -2,6 +2,7 @@ package io.quorate.statemachine.service;
 
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.ratis.grpc.server.GrpcServices;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
 
@@ -15,6 +16,7 @@ public final class QuorateServices implements GrpcServices.Customizer {
     private final ShipService standbys;
     private final ChunkService chunks;
     private final AdminService admin;
+    private volatile Optional<PortLimits> clientPort = Optional.empty();
 
     public QuorateServices(ClientService clients, ShipService standbys, ChunkService chunks, AdminHandler admin) {
         this.chunks = Objects.requireNonNull(chunks, "chunks");
@@ -34,6 +36,15 @@ public final class QuorateServices implements GrpcServices.Customizer {
             builder.addService(admin);
         }
         builder.callExecutor(new EventLoopCalls());
-        return PortLimits.of(clients.limits()).install(builder);
+        PortLimits port = PortLimits.of(clients.limits());
+        if (types.contains(GrpcServices.Type.CLIENT)) {
+            clientPort = Optional.of(port);
+        }
+        return port.install(builder);
+    }
+
+    /** Returns true while the port has as many clients as it takes. API: internal. */
+    public boolean refusesClients() {
+        return clientPort.filter(PortLimits::refusesClients).isPresent();
     }
 }

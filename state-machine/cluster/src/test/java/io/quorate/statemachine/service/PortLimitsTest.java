@@ -300,8 +300,10 @@ class PortLimitsTest {
 
     @Test
     void aServiceTakesSoManyCallsAndAnotherOnceOneHasEnded() {
+        assertThat(limits.refusesClients()).isFalse();
         List<Call> calls = Stream.generate(this::stream).limit(MAX_CALLS).toList();
         calls.forEach(call -> call.headers.join());
+        assertThat(limits.refusesClients()).isTrue();
         assertThat(stream().ended.join().getDescription()).contains("limit of " + MAX_CALLS + " open calls");
         adminCallsAreServed();
         calls.get(0).grpc.cancel("done", null);

@@ -23,6 +23,7 @@ import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.node.ops.ClaimedNode;
+import io.quorate.statemachine.node.ops.ConnectionLimitModule;
 import io.quorate.statemachine.node.ops.DeferredRaises;
 import io.quorate.statemachine.node.ops.LevelCeiling;
 import io.quorate.statemachine.node.ops.LocalNode;
@@ -131,6 +132,7 @@ public final class QuorateNode implements AutoCloseable {
     private final Outbox outbox;
     private final NoteSources notes;
     private final NodeOperations operations;
+    private volatile Optional<QuorateServices> port = Optional.empty();
     private final ModuleHost modules;
     private final NodeDuties duties;
     private final MembershipWatch members;
@@ -325,6 +327,8 @@ public final class QuorateNode implements AutoCloseable {
                     client::routeOwnNode);
             modules.attach(stripes.healthModule());
             modules.attach(new BlockedThreadsModule());
+            modules.attach(new ConnectionLimitModule("clients", () -> port.filter(QuorateServices::refusesClients)
+                    .isPresent()));
             modules.attach(new RecoveryOperations(chunks));
             modules.attach(new RepairModule(setAside, config.seeds()));
             modules.attach(duties);
@@ -574,6 +578,7 @@ public final class QuorateNode implements AutoCloseable {
         client.attach(clients);
         QuorateServices services =
                 new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
+        port = Optional.of(services);
         return (server, types) -> guard(services.customize(server, types));
     }
 

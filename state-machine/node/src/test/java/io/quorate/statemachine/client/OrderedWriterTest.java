@@ -11,6 +11,7 @@ import io.quorate.wal.log.LogRecord;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +56,40 @@ class OrderedWriterTest {
             assertThat(writer.append(Bytes.utf8("after")).join()).isInstanceOf(Rejected.class);
             assertThat(before.join()).isInstanceOf(Committed.class);
             assertThat(cluster.log.applied()).containsExactly(Bytes.utf8("before"));
+        }
+    }
+
+    @Test
+    void aClosedWriterFinishesItsAppendsAndThenGivesItsSessionBack() {
+        try (TestCluster cluster = TestCluster.of(1);
+                QuorateClient client = cluster.client()) {
+            OrderedWriter writer = client.orderedWriter(TestCluster.ORDERS);
+            List<CompletableFuture<AppendOutcome>> outcomes =
+                    Stream.of("a", "b").map(Bytes::utf8).map(writer::append).toList();
+            writer.close();
+
+            assertThat(writer.append(Bytes.utf8("late")).join()).isInstanceOf(Rejected.class);
+            assertThat(outcomes).allMatch(outcome -> outcome.join() instanceof Committed);
+            await().until(() -> cluster.log.openSessions() == 0);
+            assertThat(cluster.log.applied()).containsExactly(Bytes.utf8("a"), Bytes.utf8("b"));
+        }
+    }
+
+    @Test
+    void anUnusedWriterGivesItsSessionBackAndGoesOnUnlessItHasFailed() {
+        try (TestCluster cluster = TestCluster.of(1);
+                QuorateClient client = cluster.client()) {
+            OrderedWriter sound = client.orderedWriter(TestCluster.ORDERS);
+            OrderedWriter failed = client.orderedWriter(TestCluster.ORDERS);
+            assertThat(sound.append(Bytes.utf8("a")).join()).isInstanceOf(Committed.class);
+            assertThat(failed.append(Bytes.utf8("b")).join()).isInstanceOf(Committed.class);
+            // The client has room for this one, but the node does not take it.
+            assertThat(failed.append(Bytes.wrap(new byte[5 << 20])).join()).isInstanceOf(Rejected.class);
+            await().until(() -> cluster.log.openSessions() == 0);
+
+            assertThat(failed.append(Bytes.utf8("after a gap")).join()).isInstanceOf(Rejected.class);
+            assertThat(sound.append(Bytes.utf8("c")).join()).isInstanceOf(Committed.class);
+            assertThat(cluster.log.applied()).containsExactly(Bytes.utf8("a"), Bytes.utf8("b"), Bytes.utf8("c"));
         }
     }
 }

@@ -16,6 +16,8 @@ public final class RecentFailures {
     private int failedCheckpoints;
     private String checkpointError = "";
     private OptionalLong keyRejectedNanos = OptionalLong.empty();
+    private Optional<String> sessionLimit = Optional.empty();
+    private long sessionsCheckedNanos;
     private Optional<String> mergeProblem = Optional.empty();
     private volatile Supplier<Optional<ShardTimes>> times = Optional::empty;
     private volatile LongPredicate stalled = nowNanos -> false;
@@ -65,6 +67,17 @@ public final class RecentFailures {
     /** Returns why the merge function of a gossip shard does not work, if that is so. */
     public synchronized Optional<String> mergeProblem() {
         return mergeProblem;
+    }
+
+    /** Notes which limit of the writer sessions is reached after a batch of this leader, if any. */
+    public synchronized void sessionsChecked(Optional<String> limit, long nowNanos) {
+        sessionLimit = limit;
+        sessionsCheckedNanos = nowNanos;
+    }
+
+    /** Returns that limit for a minute. Only a batch expires sessions, so an idle shard may have room although it looks full. */
+    public synchronized Optional<String> sessionLimit(long nowNanos) {
+        return sessionLimit.filter(limit -> nowNanos - sessionsCheckedNanos < REJECTION_NANOS);
     }
 
     /** Notes that a write was rejected because the shard has no room for its idempotency key. */

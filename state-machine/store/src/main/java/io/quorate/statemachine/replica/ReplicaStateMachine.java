@@ -515,6 +515,11 @@ public final class ReplicaStateMachine {
         return sessions.size();
     }
 
+    /** As {@link WriterSessions#exhaustedLimit}. */
+    public Optional<String> exhaustedSessionLimit() {
+        return sessions.exhaustedLimit();
+    }
+
     /** True if the state holds that an entry was skipped, in the store or at the next {@link #commit}. */
     public boolean wasSkipped(Lsn lsn) {
         return StoredSkips.contains(store, batch, lsn);

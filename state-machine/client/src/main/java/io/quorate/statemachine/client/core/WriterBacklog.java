@@ -69,6 +69,9 @@ final class WriterBacklog {
     /** Of former sessions, with an open attempt. */
     private final Set<Append> orphans = new LinkedHashSet<>();
 
+    /** Closes a session that is no longer used. It is sent once, because the session expires without it too. */
+    private Optional<Append> closing = Optional.empty();
+
     private Optional<Append> opening = Optional.empty();
     private Optional<Rejected> openingRejection = Optional.empty();
 
@@ -102,6 +105,9 @@ final class WriterBacklog {
     }
 
     boolean canSend(String leader) {
+        if (closing.isPresent()) {
+            return true;
+        }
         if (order.isStrict() && (!orphans.isEmpty() || ring.anyOpenAt(leader))) {
             return false;
         }
@@ -119,7 +125,10 @@ final class WriterBacklog {
     /** Takes what is to be sent next, each as one more attempt. */
     List<Append> take(String address, int maxRequests, long maxBytes, long now) {
         List<Append> batch = new ArrayList<>();
-        if (session != Session.OPEN) {
+        if (closing.isPresent()) {
+            batch.add(closing.get());
+            closing = Optional.empty();
+        } else if (session != Session.OPEN) {
             batch.add(opening(now));
         } else {
             Message message = new Message(batch, maxRequests, maxBytes);
@@ -228,6 +237,7 @@ final class WriterBacklog {
             return;
         }
         life = present;
+        closing = Optional.empty();
         expired(sessionNumber);
         opening = Optional.empty();
         if (session == Session.OPENING) {
@@ -339,14 +349,24 @@ final class WriterBacklog {
         again.removeIf(Append::isDone);
     }
 
+    /** Gives an idle session back. The next append opens another one. */
+    void release(long now) {
+        closing = endSession(now);
+    }
+
     /** The record that ends the session; empty if there is none. */
     Optional<Append> closeSession(String address, long now) {
+        Optional<Append> close = endSession(now);
+        close.ifPresent(append -> append.attemptBegins(address));
+        return close;
+    }
+
+    private Optional<Append> endSession(long now) {
         if (!hasSession()) {
             return Optional.empty();
         }
         Append close = new Append(EntryKind.SESSION_CLOSE, Bytes.EMPTY, WriteConcern.MAJORITY, now + CLOSING_NANOS);
         close.encode(life, sessionNumber, writer, ring.next(), ring.lowWater());
-        close.attemptBegins(address);
         session = Session.NONE;
         return Optional.of(close);
     }

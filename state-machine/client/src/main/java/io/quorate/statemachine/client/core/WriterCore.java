@@ -26,6 +26,12 @@ import java.util.random.RandomGenerator;
  * <p>A multi-master shard has no sessions and would apply a repeated append twice. There, only a rejected append is sent again.
  */
 final class WriterCore {
+    /** All sessions of a shard share its room for results, which only results of this size can fill. */
+    private static final int LARGE_RESULT_BYTES = 1024;
+
+    /** How soon an idle writer acknowledges large results, for which its next append would do otherwise. */
+    private static final long ACKNOWLEDGE_NANOS = 1_000_000_000L;
+
     private final String shard;
     private final WriterSettings settings;
     private final LeaderSearch search;
@@ -36,6 +42,13 @@ final class WriterCore {
     private final DeadlineWatch deadlines = new DeadlineWatch();
     private boolean closed;
     private long lastSentNanos;
+
+    /** When a caller's append was last submitted or committed. */
+    private long lastUsedNanos;
+
+    /** Whether a large result has arrived since the last touch. */
+    private boolean holdsLargeResults;
+
     private List<Append> finished = new ArrayList<>();
 
     WriterCore(String shard, WriterSettings settings, LeaderSearch search, RandomGenerator random) {
@@ -79,6 +92,11 @@ final class WriterCore {
     }
 
     void submit(List<? extends Append> appends, long now) {
+        lastUsedNanos = now;
+        add(appends, now);
+    }
+
+    private void add(List<? extends Append> appends, long now) {
         for (Append append : appends) {
             if (closed) {
                 end(append, append.verdict(RejectReason.UNAVAILABLE, "the client is closed"));
@@ -170,6 +188,11 @@ final class WriterCore {
             backlog.opened(append.life(), ((Committed) outcome).lsn());
             lastSentNanos = now;
         } else {
+            if (append.kind() == EntryKind.USER) {
+                lastUsedNanos = now;
+                holdsLargeResults |= outcome instanceof Committed committed
+                        && committed.result().value().length() >= LARGE_RESULT_BYTES;
+            }
             end(append, outcome);
         }
     }
@@ -297,9 +320,12 @@ final class WriterCore {
         if (deadlines.due(now)) {
             sweep(now);
         }
-        if (backlog.isIdle() && touchAtNanos() - now <= 0) {
+        if (backlog.isIdle() && releaseAtNanos() - now <= 0) {
+            backlog.release(now);
+        } else if (backlog.isIdle() && touchAtNanos() - now <= 0) {
             lastSentNanos = now;
-            submit(List.of(touch(now)), now);
+            holdsLargeResults = false;
+            add(List.of(touch(now)), now);
         }
         if (backlog.hasWork()) {
             search.hopeless(shard, now, settings.patienceNanos())
@@ -322,7 +348,12 @@ final class WriterCore {
     }
 
     private long touchAtNanos() {
-        return lastSentNanos + settings.sessionTtlMillis() * 1_000_000 / 3;
+        long keepAliveNanos = settings.sessionTtlMillis() * 1_000_000 / 3;
+        return lastSentNanos + (holdsLargeResults ? Math.min(ACKNOWLEDGE_NANOS, keepAliveNanos) : keepAliveNanos);
+    }
+
+    private long releaseAtNanos() {
+        return lastUsedNanos + settings.sessionTtlMillis() * 1_000_000;
     }
 
     private Append touch(long now) {
@@ -338,6 +369,9 @@ final class WriterCore {
         }
         if (backlog.isIdle() && touchAtNanos() - at < 0) {
             at = touchAtNanos();
+        }
+        if (backlog.isIdle() && releaseAtNanos() - at < 0) {
+            at = releaseAtNanos();
         }
         return at;
     }

@@ -82,6 +82,8 @@ public record ClusterFinding(
         STRIPES_DEGRADED(Severity.WARNING),
         CHECKPOINT_FAILING(Severity.WARNING),
         IDEMPOTENCY_KEYS_FULL(Severity.WARNING),
+        SESSIONS_FULL(Severity.WARNING),
+        CONNECTIONS_FULL(Severity.WARNING),
         MERGE_FAILING(Severity.WARNING),
         STORE_STALLED(Severity.WARNING),
         THREAD_BLOCKED(Severity.WARNING),

@@ -187,6 +187,15 @@ final class DefaultActions {
                         inspect("Read the node's log, and check its disk."));
             case IDEMPOTENCY_KEYS_FULL ->
                 List.of(WAIT, inspect("Send fewer keys. If the shard is below feature level 10, upgrade it."));
+            case SESSIONS_FULL ->
+                List.of(
+                        WAIT,
+                        inspect("Share one client in each program, and close the ordered writers that are done."));
+            case CONNECTIONS_FULL ->
+                List.of(
+                        WAIT,
+                        inspect(
+                                "Share one client in each program, and close the clients and streams that are unused."));
             case MERGE_FAILING ->
                 List.of(inspect("Repair the function, or resolve the keys in conflict.", "conflicts", "list", shard));
             case STORE_STALLED ->

@@ -27,6 +27,9 @@ final class FailureFindings {
                     shard.value(),
                     shard + " on " + node + ": writes wait most of the time for RocksDB's flushes and compactions"));
         }
+        failures.sessionLimit(nowNanos)
+                .ifPresent(limit ->
+                        findings.add(new ClusterFinding(Code.SESSIONS_FULL, "", shard.value(), shard + " " + limit)));
         if (failures.rejectsKeys(nowNanos)) {
             findings.add(
                     new ClusterFinding(

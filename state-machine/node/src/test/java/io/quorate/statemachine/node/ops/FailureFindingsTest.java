@@ -72,4 +72,13 @@ class FailureFindingsTest {
             assertThat(Advice.summary(finding)).contains("backgroundThreads");
         });
     }
+
+    @Test
+    void aSessionLimitIsAFindingUntilABatchFindsRoomOrNoneComesForAMinute() {
+        metrics.failures().sessionsChecked(Optional.of("is full"), 0);
+        assertThat(findings(1)).extracting(ClusterFinding::code).containsExactly(Code.SESSIONS_FULL);
+        assertThat(findings(Duration.ofMinutes(1).toNanos())).isEmpty();
+        metrics.failures().sessionsChecked(Optional.empty(), 1);
+        assertThat(findings(2)).isEmpty();
+    }
 }

@@ -427,6 +427,7 @@ public final class ShardAppends {
     public void committed(PendingBatch batch, List<AppendOutcome> outcomes, long term, long index) {
         List<ConcernWaiter.Wide> wide = new ArrayList<>(0);
         time.majorityAnswered();
+        shard.metrics().failures().sessionsChecked(shard.state().exhaustedSessionLimit(), System.nanoTime());
         int first =
                 outcomes.size() - batch.appends().size(); // A reading of the wall clock may come before the appends.
         for (int i = Math.max(0, first); i < outcomes.size(); i++) {

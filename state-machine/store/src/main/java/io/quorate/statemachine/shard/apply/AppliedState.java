@@ -96,6 +96,7 @@ public final class AppliedState {
     private volatile OptionalLong wallClockOffsetMillis = OptionalLong.empty();
     private volatile OptionalLong wallClockMillis = OptionalLong.empty();
     private volatile Numbering numbering = Numbering.FIRST;
+    private volatile Optional<String> exhaustedSessionLimit = Optional.empty();
     private volatile OwnedKeys ownedKeys = OwnedKeys.ALL;
     /** Written before the first batch; an index that nothing above was applied here before the group was opened. */
     private long appliedBefore = -1;
@@ -249,6 +250,10 @@ public final class AppliedState {
 
     public ReplicaFeed feed() {
         return feed;
+    }
+
+    public Optional<String> exhaustedSessionLimit() {
+        return exhaustedSessionLimit;
     }
 
     public void reportTo(ShardMetrics metrics) {
@@ -489,6 +494,8 @@ public final class AppliedState {
                     replica.position().lsn(),
                     next.standing().problem().orElseThrow());
         }
+        exhaustedSessionLimit =
+                replica.exhaustedSessionLimit().filter(limit -> !next.standing().standby());
         timers = replica.timers();
         idempotencyBytes = replica.idempotencyBytes();
         versionSteps = Optional.of(replica.versionSteps());
