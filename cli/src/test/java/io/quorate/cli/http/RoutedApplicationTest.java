@@ -210,6 +210,9 @@ class RoutedApplicationTest {
         await().atMost(TIMEOUT).until(() -> read(low, "d").equals("d"));
         assertThat(read(low, "draft")).isEqualTo("draft");
         assertThat(problemOf(half)).contains("1 due timers name keys of shard");
+        assertThat(nodes.data(1).resolve("live"))
+                .as("the count of deaths in rounds of timers")
+                .isDirectoryContaining(live -> Files.exists(live.resolve("FIRING")));
 
         send(low, "later draft final");
         await().atMost(TIMEOUT).until(() -> read(low, "draft final").equals("final"));

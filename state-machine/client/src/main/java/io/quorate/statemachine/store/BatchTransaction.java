@@ -134,14 +134,14 @@ public final class BatchTransaction implements StateTransaction {
 
     @Override
     public void put(Bytes key, Bytes value) {
-        count(key, value);
+        checkUsable();
         change(key, Optional.of(value));
         makeRoom();
     }
 
     @Override
     public void delete(Bytes key) {
-        count(key, Bytes.EMPTY);
+        checkUsable();
         change(key, Optional.empty());
         makeRoom();
     }
@@ -153,10 +153,8 @@ public final class BatchTransaction implements StateTransaction {
         }
     }
 
-    private void count(Bytes key, Bytes value) {
-        if (bounds.isPresent()) {
-            bounds.get().count((long) key.length() + value.length());
-        }
+    private void checkUsable() {
+        bounds.ifPresent(BoundedBatch::checkUsable);
     }
 
     private void makeRoom() {
@@ -206,35 +204,28 @@ public final class BatchTransaction implements StateTransaction {
 
     @Override
     public Optional<Bytes> get(Bytes key) {
+        checkUsable();
         PendingChanges pending = batch.pending(keyspace);
         Optional<Bytes> changed = pending.get(key);
-        Optional<Bytes> value = changed != null ? changed : pending.base(base).get(key);
-        count(key, value.orElse(Bytes.EMPTY));
-        return value;
+        return changed != null ? changed : pending.base(base).get(key);
     }
 
     @Override
     public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {
+        checkUsable();
         PendingChanges pending = batch.pending(keyspace);
         try (PendingChanges.Frozen frozen = pending.freeze()) {
-            new OverlayScan(frozen, changedRanges.orElseGet(KeyGaps::new), from, to, counting(visitor))
-                    .run(pending.base(base));
+            new OverlayScan(frozen, changedRanges.orElseGet(KeyGaps::new), from, to, visitor).run(pending.base(base));
         }
     }
 
     @Override
     public void scanReverse(Bytes from, Optional<Bytes> to, Visitor visitor) {
+        checkUsable();
         PendingChanges pending = batch.pending(keyspace);
         try (PendingChanges.Frozen frozen = pending.freeze()) {
-            new ReverseOverlayScan(frozen, changedRanges.orElseGet(KeyGaps::new), from, to, counting(visitor))
+            new ReverseOverlayScan(frozen, changedRanges.orElseGet(KeyGaps::new), from, to, visitor)
                     .run(pending.base(base));
         }
-    }
-
-    private Visitor counting(Visitor visitor) {
-        return (key, value) -> {
-            count(key, value);
-            return visitor.visit(key, value);
-        };
     }
 }

@@ -16,7 +16,6 @@ public final class BoundedBatch {
 
     private final StateStore store;
     private final StateBatch batch = new StateBatch(Optional.of(this));
-    private final HeapGuard guard;
     private final long[] allowedBytes = new long[Keyspace.values().length];
     private boolean asked;
     private Optional<Staging> staging = Optional.empty();
@@ -25,12 +24,7 @@ public final class BoundedBatch {
     private Optional<Throwable> failure = Optional.empty();
 
     public BoundedBatch(StateStore store) {
-        this(store, HeapGuard.forEntries());
-    }
-
-    BoundedBatch(StateStore store, HeapGuard guard) {
         this.store = store;
-        this.guard = guard;
         Arrays.fill(allowedBytes, FREE_BYTES);
     }
 
@@ -90,18 +84,9 @@ public final class BoundedBatch {
         }
     }
 
-    /** Counts a row that a transaction reads or writes. */
-    void count(long rowBytes) {
-        if (discarded) {
-            return; // A halted replica is still asked which entries it has skipped.
-        }
-        checkIntact();
-        Optional<String> objection = guard.count(rowBytes);
-        if (objection.isPresent()) {
-            failure = Optional.of(
-                    new IllegalStateException(
-                            "the entry " + objection.get()
-                                    + "; restart the node with a larger -Xmx, or with a build that handles each row in the scan's visitor"));
+    /** Stops a transaction that goes on after a failure. A halted replica is still asked which entries it has skipped. */
+    void checkUsable() {
+        if (!discarded) {
             checkIntact();
         }
     }

@@ -20,6 +20,7 @@ import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
@@ -37,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -77,6 +79,7 @@ public final class ReplicaStateMachine {
     private BatchTransaction transaction;
     private PrefetchedView stored;
     private Function<List<Bytes>, Map<Bytes, Bytes>> fetch = keys -> Map.of();
+    private BooleanSupplier hinting = () -> true;
     private Position position;
     private Lsn lastSkipped;
     private StoredOutcomes entryOutcomes;
@@ -137,8 +140,8 @@ public final class ReplicaStateMachine {
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         timers = new StoredTimers(store, system);
         sequencer.checkTimersWith(timers::isPending);
-        sequencer.announceShippedTo(entries ->
-                stored.prefetch(entries.stream().map(LogEntry::record).toList(), application, fetch));
+        sequencer.announceShippedTo(
+                entries -> prefetch(entries.stream().map(LogEntry::record).toList()));
         wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
@@ -177,6 +180,15 @@ public final class ReplicaStateMachine {
     /** Sets what reads the keys of {@link Application#keysToRead} from the store. It may leave out any of them. */
     public void prefetchWith(Function<List<Bytes>, Map<Bytes, Bytes>> reader) {
         fetch = reader;
+    }
+
+    /** Sets what decides for each batch whether {@link Application#keysToRead} is called. */
+    public void askForHintsIf(BooleanSupplier allowed) {
+        hinting = allowed;
+    }
+
+    private void prefetch(List<LogRecord> records) {
+        stored.prefetch(hinting.getAsBoolean() ? records : List.of(), application, fetch);
     }
 
     /** Reports the entries that a new shard inherits, which {@link #reportTo} leaves out. */
@@ -362,7 +374,7 @@ public final class ReplicaStateMachine {
     }
 
     private List<AppendOutcome> apply(Gathered next) {
-        stored.prefetch(next.entries().records(), application, fetch);
+        prefetch(next.entries().records());
         List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyAndReport, this::placed);
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);
@@ -396,6 +408,9 @@ public final class ReplicaStateMachine {
             StoredArchiveMark.update(entry, system, store, batch);
             StoredSlotStarts.update(entry, system.slots(), batch);
             if (store instanceof ExternalState external) {
+                if (entry.kind() == EntryKind.VERSIONS) {
+                    beforeEntry.accept(entry.lsn());
+                }
                 external.useVersion(versions().applyVersion());
             }
             versionSteps.placed(entry.lsn(), versions(), batch);

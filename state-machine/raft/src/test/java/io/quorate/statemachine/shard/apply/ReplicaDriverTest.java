@@ -22,10 +22,13 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.ReadUnavailableException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,11 +47,21 @@ class ReplicaDriverTest {
     private StateCheckpoint received;
 
     private Runnable duringApply = () -> {};
+    private Runnable duringHints = () -> {};
+
+    /** The files of deaths at the moment of a simulated one. */
+    private final Map<Path, byte[]> leftByDeath = new HashMap<>();
 
     private final class Sink implements Application {
         @Override
         public String name() {
             return "sink";
+        }
+
+        @Override
+        public List<Bytes> keysToRead(Bytes command) {
+            duringHints.run();
+            return List.of();
         }
 
         @Override
@@ -161,6 +174,66 @@ class ReplicaDriverTest {
         };
         replica.apply(entry(0), false);
         assertThat(wouldCount).startsWith(true, false).containsOnlyOnce(true);
+    }
+
+    /** Keeps what the first death of this process would leave in a file, and returns true if this is that death. */
+    private boolean die(String file) {
+        Path path = directory.resolve("replica-live").resolve(file);
+        try {
+            return leftByDeath.putIfAbsent(path, Files.readAllBytes(path)) == null;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Repeats a start for as long as the process dies in it, and returns the number of deaths. */
+    private int deathsIn(Runnable start) throws IOException {
+        int deaths = 0;
+        for (start.run(); !leftByDeath.isEmpty() && deaths < 10; start.run()) {
+            deaths++;
+            replica.close();
+            for (Map.Entry<Path, byte[]> left : leftByDeath.entrySet()) {
+                Files.createDirectories(left.getKey().getParent());
+                Files.write(left.getKey(), left.getValue());
+            }
+            leftByDeath.clear();
+            replica = open("replica", 20);
+        }
+        return deaths;
+    }
+
+    @Test
+    void aCommandThatIsFatalInItsHintsAndInApplyHaltsTheReplicaAtAnEntryThatCanBeSkipped() throws IOException {
+        duringHints = () -> die(FatalEntries.FILE_NAME);
+        duringApply = duringHints;
+
+        assertThat(deathsIn(() -> replica.apply(entry(0), false))).isEqualTo(2);
+        assertThat(replica.health().poison().orElseThrow().lsn().value()).isEqualTo(1);
+    }
+
+    @Test
+    void commandsThatAreFatalOnlyInTheirHintsAreAppliedAfterOneDeath() throws IOException {
+        duringHints = () -> die(FatalEntries.FILE_NAME);
+
+        assertThat(deathsIn(() -> List.of(0, 1, 2).forEach(index -> replica.apply(entry(index), false))))
+                .isEqualTo(1);
+        assertThat(replica.state().appliedLsn().value()).isEqualTo(3);
+    }
+
+    @Test
+    void aRoundOfTimersThatKeepsEndingTheProcessIsRefusedWhileEntriesAreApplied() throws IOException {
+        List<String> refusals = new ArrayList<>();
+        int deaths = deathsIn(() -> {
+            try {
+                replica.state().countingDeaths(() -> die("FIRING"));
+            } catch (IllegalStateException refused) {
+                refusals.add(refused.getMessage());
+            }
+        });
+
+        assertThat(deaths).isEqualTo(3);
+        assertThat(refusals).singleElement().asString().contains("died 3 times", "due timers");
+        assertThat(replica.apply(entry(0), false)).isTrue();
     }
 
     @Test

@@ -197,6 +197,11 @@ public final class ShardAppends {
                 .or(() -> backPressure);
     }
 
+    /** Returns true if only the commands that free space are taken. */
+    boolean isShortOfSpace() {
+        return shard.node().disk().isFull() || retention.refusal().isPresent();
+    }
+
     /** A key for which there is no room may be one that was dropped after its write was applied. */
     static AppendOutcome doubtIfKeyWasDropped(AppendOutcome outcome, boolean hasDroppedKeys) {
         return outcome instanceof Rejected full

@@ -88,10 +88,19 @@ public final class TimerFiring {
                 Math.max(SHORTEST_IDLE_MILLIS, Math.min(LONGEST_IDLE_MILLIS, (timers.nextDueMillis() - logged) / 10));
         boolean wanted = timers.nextDueMillis() <= now || held.isPresent() || now - logged >= idle;
         if (wanted && nowNanos - notBeforeNanos >= 0 && busy.compareAndSet(false, true)) {
-            CompletableFuture.supplyAsync(() -> round(now, now - logged >= idle), lane)
-                    .thenCompose(this::append)
+            Supplier<CompletableFuture<List<AppendOutcome>>> fire = () -> append(round(now, now - logged >= idle));
+            CompletableFuture.supplyAsync(
+                            () -> asksApplication() ? shard.state().countingDeaths(fire) : fire.get(), lane)
+                    .thenCompose(outcomes -> outcomes)
                     .whenComplete(this::ended);
         }
+    }
+
+    /** Returns true if a round asks the application for the keys of the commands, or whether they free space. */
+    private boolean asksApplication() {
+        return !shard.state().ownedKeys().isAll()
+                        && NamedKeys.areNamedBy(shard.state().application())
+                || appends.isShortOfSpace();
     }
 
     /** Returns the records to append. It leaves out the timers whose commands name keys of another shard, which stay due. */

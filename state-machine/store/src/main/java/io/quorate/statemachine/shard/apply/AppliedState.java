@@ -36,6 +36,7 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.OwnedKeys;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,6 +76,7 @@ public final class AppliedState {
     private final CheckpointVersions checkpointVersions;
     private final SlotJournal journal;
     private final FatalEntries fatalEntries;
+    private final FatalEntries fatalTimers;
     /** Held while a batch is applied, so that nothing is promised about an entry that is under way. */
     private final Object applying = new Object();
     /** Of the store, by whoever reads from it. */
@@ -122,7 +125,8 @@ public final class AppliedState {
         this.live = live;
         this.verdicts = verdicts;
         this.journal = journal;
-        this.fatalEntries = new FatalEntries(live, Runtime.getRuntime().maxMemory());
+        this.fatalEntries = new FatalEntries(live, HeapShares.jvmBytes());
+        this.fatalTimers = FatalEntries.ofTimers(live, HeapShares.jvmBytes());
         this.beginning = new LogBeginning(
                 new LogVersions(1, descriptor.applyVersion()), descriptor.groupId(), descriptor.standby());
         this.facts = StateFacts.before(beginning);
@@ -300,7 +304,26 @@ public final class AppliedState {
     /** Ends the feed. A long entry may delay the {@link #close}, and a kill during that wait does not count against the entry. */
     public void beginClose() {
         feed.close();
+        stopCountingDeaths();
+    }
+
+    private void stopCountingDeaths() {
         fatalEntries.close();
+        fatalTimers.close();
+    }
+
+    /**
+     * Runs a leader's round of timers that shows their commands to the application. One thread at a time may call this.
+     *
+     * @throws IllegalStateException if the last such rounds have each ended the process
+     */
+    public <T> T countingDeaths(Supplier<T> round) {
+        fatalTimers.beginBatch(0);
+        try {
+            return round.get();
+        } finally {
+            fatalTimers.endBatches(0);
+        }
     }
 
     /** @param index that nothing above was applied here before the group was opened */
@@ -323,12 +346,19 @@ public final class AppliedState {
         try {
             closeStore();
             fatalEntries.load();
+            fatalTimers.load();
             Optional<StateCheckpoint> newest = checkpoints.newest();
             Optional<Path> saved = newest.map(StateCheckpoint::directory);
             store = manager.apply(
                     stores instanceof OwnStores own ? own.open(live, saved, orHalt) : stores.open(live, saved));
-            if (ownsLiveDirectory()) {
-                fatalEntries.opened(Math.max(appliedBefore, store.position().index()), chainListener.appliedBefore());
+            if (!isWitness()) {
+                if (!ownsLiveDirectory()) {
+                    fatalEntries.moveTo(checkpoints.directory());
+                    fatalTimers.moveTo(checkpoints.directory());
+                }
+                long stored = store.position().index();
+                fatalEntries.opened(stored, Math.max(appliedBefore, stored), chainListener.appliedBefore());
+                fatalTimers.opened(-1, 0, -1);
             }
             replica = new ReplicaStateMachine(
                     store,
@@ -339,6 +369,7 @@ public final class AppliedState {
                     journal);
             replica.keepChain();
             replica.announceTo(fatalEntries::beginEntry);
+            replica.askForHintsIf(fatalEntries::allowsHints);
             reader.useOutcomes(replica.recentOutcomes());
             reader.useNumbering(replica::numbering);
             replica.reportTo(feed::record);
@@ -412,7 +443,12 @@ public final class AppliedState {
             reader.copying(true);
         }
         synchronized (applying) {
-            fatalEntries.beginBatch(index);
+            try {
+                fatalEntries.beginBatch(index);
+            } catch (IllegalStateException fatal) {
+                commit(); // The replica halts at this batch, and not at those that were gathered before it.
+                throw fatal;
+            }
             try {
                 outcomes = replica.apply(term, index, batch);
             } catch (RuntimeException | Error e) {
@@ -629,7 +665,7 @@ public final class AppliedState {
      * does not return), that is left to whoever ends last. Until then its directory cannot be opened again.
      */
     public void close() {
-        fatalEntries.close();
+        stopCountingDeaths();
         if (!use.close(CLOSE_PATIENCE, this::closeStore)) {
             log.warn(
                     "[{}] closed while its state is still being read; {} stays in use until that has ended",
@@ -645,7 +681,7 @@ public final class AppliedState {
     }
 
     private void closeStore() {
-        fatalEntries.close();
+        stopCountingDeaths();
         if (store != null) {
             reader.drop();
             pins.closing();

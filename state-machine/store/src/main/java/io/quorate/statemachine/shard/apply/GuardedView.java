@@ -2,31 +2,32 @@ package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.store.HeapGuard;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.resource.QueryGuard;
 import java.util.Optional;
 
 /** The state as one query reads it. It refuses a query that fills the heap, for a reason at which clients do not try another replica. */
 final class GuardedView implements StateView {
     private final StateView state;
-    private final HeapGuard guard;
-    private Optional<String> objection = Optional.empty();
+    private final QueryGuard guard = new QueryGuard();
+    private Optional<QueryGuard.Objection> objection = Optional.empty();
 
-    private GuardedView(StateView state, HeapGuard guard) {
+    private GuardedView(StateView state) {
         this.state = state;
-        this.guard = guard;
     }
 
-    /** Only a query that has let go of its rows shows how much of the heap was its own, so one that is stopped runs once more. */
+    /** A query runs once more if the host program may have filled the heap during its first run. */
     static Bytes query(Application application, Bytes query, StateView state) {
-        return new GuardedView(state, HeapGuard.forQuery())
-                .attempt(application, query)
-                .orElseGet(() -> {
-                    GuardedView again = new GuardedView(state, HeapGuard.forSuspectQuery());
-                    return again.attempt(application, query).orElseThrow(again::refusal);
-                });
+        GuardedView first = new GuardedView(state);
+        return first.attempt(application, query).orElseGet(() -> {
+            if (first.objection.orElseThrow().proven()) {
+                throw first.refusal();
+            }
+            GuardedView again = new GuardedView(state);
+            return again.attempt(application, query).orElseThrow(again::refusal);
+        });
     }
 
     /** Returns empty if the guard has objected, whatever the application has made of that exception. */
@@ -43,7 +44,8 @@ final class GuardedView implements StateView {
 
     private ReadUnavailableException refusal() {
         return new ReadUnavailableException(
-                RejectReason.TOO_LARGE, "the query " + objection.orElseThrow() + "; ask for the answer in pages");
+                RejectReason.TOO_LARGE,
+                "the query " + objection.orElseThrow().reason() + "; ask for the answer in pages");
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,8 @@ class FatalEntriesTest {
     private final List<FatalEntries> processes = new ArrayList<>();
     private long heapBytes = 256 << 20;
     private long proven = 5;
+    private long checkpoint = -1;
+    private Optional<Path> moved = Optional.empty();
 
     @TempDir
     private Path live;
@@ -33,7 +36,10 @@ class FatalEntriesTest {
         processes.add(entries);
         entries.load();
         Files.deleteIfExists(live.resolve(FatalEntries.FILE_NAME));
-        entries.opened(5, proven);
+        if (moved.isPresent()) {
+            entries.moveTo(moved.get());
+        }
+        entries.opened(checkpoint, 5, proven);
         return entries;
     }
 
@@ -77,15 +83,53 @@ class FatalEntriesTest {
     }
 
     @Test
-    void aNormalStopOrAnotherHeapTriesAgain() throws IOException {
+    void aNormalStopTriesAgain() throws IOException {
         replayUpTo(61);
         replayUpTo(61);
         start().close();
         replayUpTo(61);
         replayUpTo(61);
         assertHaltsAt(61);
-        heapBytes *= 2;
+    }
+
+    @Test
+    void deathsAreCountedAlthoughTheHeapDiffersAtEachStart() throws IOException {
+        heapBytes = 250 << 20;
         replayUpTo(61);
+        heapBytes = 256 << 20;
+        replayUpTo(61);
+        for (long mib : new long[] {240, 288, 128}) {
+            heapBytes = mib << 20;
+            assertHaltsAt(61);
+        }
+    }
+
+    @Test
+    void aClearlyLargerHeapGetsOneMoreAttemptEvenIfAnEarlierBatchIsInterrupted() throws IOException {
+        heapBytes = 128 << 20;
+        replayUpTo(61);
+        replayUpTo(61);
+        heapBytes = 256 << 20;
+        replayUpTo(30);
+        replayUpTo(61);
+        assertHaltsAt(61);
+    }
+
+    @Test
+    void theCountCanBeKeptOutsideTheDirectoryOfTheStore(@TempDir Path elsewhere) throws IOException {
+        moved = Optional.of(elsewhere);
+        replayUpTo(61);
+        replayUpTo(61);
+        assertHaltsAt(61);
+        assertThat(live).isEmptyDirectory();
+    }
+
+    @Test
+    void deathsOutsideAnyEntryHaltAtTheBatch() throws IOException {
+        for (int deaths = 0; deaths < 3; deaths++) {
+            start().beginBatch(6);
+        }
+        assertHaltsAt(60);
     }
 
     @Test
@@ -94,7 +138,23 @@ class FatalEntriesTest {
             replayUpTo(61);
             replayUpTo(61).endBatches(6);
         }
+        checkpoint = 6;
+        start().beginBatch(7);
         assertThat(live.resolve(FatalEntries.FILE_NAME)).hasSize(32);
+    }
+
+    @Test
+    void noReplayAsksForHintsUntilACheckpointHasTheBatchOfADeath() throws IOException {
+        assertThat(replayUpTo(61).allowsHints()).isTrue();
+        for (int starts = 0; starts < 2; starts++) {
+            FatalEntries entries = replayUpTo(71);
+            assertThat(entries.allowsHints()).isFalse();
+            entries.endBatches(7);
+            entries.beginBatch(1000);
+            assertThat(entries.allowsHints()).isTrue();
+        }
+        checkpoint = 6;
+        assertThat(replayUpTo(71).allowsHints()).isTrue();
     }
 
     @Test
