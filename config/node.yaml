@@ -88,6 +88,9 @@ http: 127.0.0.1:7101
 # With auto, 128MiB for writes and a sixteenth of the memory outside the heap for reads.
 # memory: auto
 
+# The heap from which the node sizes its log caches, batches and buffers. With auto, the JVM's whole heap.
+# heapBudget: auto
+
 # Threads for the flushes and compactions of all shards. With auto, one more than there are processors, up to 16.
 # backgroundThreads: auto
 

@@ -36,6 +36,7 @@ import io.quorate.statemachine.ship.HttpShipping;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.io.Cleanup;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -77,7 +78,8 @@ public final class QuorateServer implements AutoCloseable {
     private final ThreadOwner threads = new ThreadOwner();
 
     private final MetricRegistry metrics = new ExportedRegistry();
-    private final ClusterApi api = new ClusterApi();
+    private final HeapShares heap;
+    private final ClusterApi api;
 
     // Each is set once during the start, while HTTP threads may already read it.
     private volatile Optional<NodeHttpServer> http = Optional.empty();
@@ -91,6 +93,8 @@ public final class QuorateServer implements AutoCloseable {
     private QuorateServer(ServerBuilder settings) {
         this.name = settings.node.node();
         this.drainTimeout = settings.drainTimeout;
+        this.heap = NodeModules.heap(settings.node);
+        this.api = new ClusterApi(heap);
         this.health = new HealthCheck(name, api::recentStatus);
         this.usage = new UsageMetrics(settings.node.dataDirectory(), threads);
         this.samples = new MetricsPage(metrics, health, settings.metricsLevel, Optional::empty, Optional.of(usage));
@@ -187,7 +191,7 @@ public final class QuorateServer implements AutoCloseable {
                 "http",
                 "serve HTTP",
                 address,
-                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics, settings.httpHosts));
+                () -> NodeHttpServer.start(address.resolve(), tls, access, routes, metrics, settings.httpHosts, heap));
     }
 
     private NodeHttpServer startProbes(ListenAddress address, Optional<TlsMaterial> tls) throws IOException {

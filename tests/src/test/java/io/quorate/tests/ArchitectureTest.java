@@ -306,6 +306,28 @@ class ArchitectureTest {
             .dependOnClassesThat(
                     belongToAnyOf(System.class, Thread.class).or(resideInAPackage("java.util.concurrent..")));
 
+    /** The classes besides the owner's package only report the heap. */
+    @ArchTest
+    static final ArchRule onlyTheOwnerOfTheHeapAsksForItsSize = noClasses()
+            .that()
+            .resideOutsideOfPackage("io.quorate.wal.resource")
+            .and()
+            .haveNameNotMatching("io\\.quorate\\.server\\.(metrics\\.HeapMetrics|support\\.RuntimeSupport)")
+            .should()
+            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+                    "asks for the size of the heap", access -> isOfJdk(access, "maxMemory")));
+
+    @ArchTest
+    static final ArchRule nothingForcesAGarbageCollection = noClasses()
+            .should()
+            .accessTargetWhere(
+                    DescribedPredicate.<JavaAccess<?>>describe("forces a collection", access -> isOfJdk(access, "gc")));
+
+    private static boolean isOfJdk(JavaAccess<?> access, String member) {
+        return access.getName().equals(member)
+                && access.getTargetOwner().getPackageName().startsWith("java.");
+    }
+
     /** An executor drops periodic work at the first error, without a word. */
     @ArchTest
     static final ArchRule periodicWorkOutlivesItsErrors = noClasses()

@@ -157,6 +157,7 @@ public final class NodeDaemon implements AutoCloseable {
         });
         config.archivePlaces().ifPresent(node::archivePlaces);
         config.store().directIo().ifPresent(node::directIo);
+        config.store().heapBudgetBytes().ifPresent(node::heapBudgetBytes);
         node.rowCache(config.store().rowCache());
         config.tls().ifPresent(node::tls);
         config.accessFile().ifPresent(file -> node.access(AccessFile.read(file, config.tls())));

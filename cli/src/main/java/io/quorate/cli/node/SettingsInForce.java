@@ -67,6 +67,7 @@ public final class SettingsInForce {
         put("membership", config.membership().name().toLowerCase(Locale.ROOT));
         RocksDbMemory budget = config.store().budget(config.preset());
         put("memory", SizeText.format(budget.totalBytes()));
+        put("heapBudget", config.store().heapBudgetBytes().map(SizeText::format).orElse(StoreSettings.AUTO));
         put("backgroundThreads", budget.backgroundThreads());
         put("diskReserve", SizeText.format(config.diskReserveBytes()));
         put("directIo", config.store().directIo().map(Object::toString).orElse(StoreSettings.AUTO));

@@ -5,19 +5,22 @@ import io.quorate.cli.setting.NumberText;
 import io.quorate.cli.yaml.ConfigSection;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RowCaching;
+import io.quorate.wal.resource.HeapShares;
 import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * The keys of a node's file that configure RocksDB. A key is empty for {@code auto}, which follows the machine.
+ * The keys of a node's file that size its memory and configure RocksDB. A key is empty for {@code auto}, which follows the machine.
  *
  * @param memoryBytes the caches and write buffers of all shards together
+ * @param heapBudgetBytes as {@link io.quorate.statemachine.node.NodeBuilder#heapBudgetBytes}
  * @param backgroundThreads for the flushes and compactions of all shards
  * @param directIo as {@link io.quorate.statemachine.node.NodeBuilder#directIo}
  * @param rowCache as {@link io.quorate.statemachine.node.NodeBuilder#rowCache}
  */
 public record StoreSettings(
         Optional<Long> memoryBytes,
+        Optional<Long> heapBudgetBytes,
         Optional<Integer> backgroundThreads,
         Optional<Boolean> directIo,
         RowCaching rowCache) {
@@ -32,6 +35,7 @@ public record StoreSettings(
     static StoreSettings read(ConfigSection root) {
         return new StoreSettings(
                 unlessAuto(root, "memory", SizeText.within(MIN_MEMORY_BYTES, MAX_MEMORY_BYTES)),
+                unlessAuto(root, "heapBudget", SizeText.within(HeapShares.MIN_BYTES, MAX_MEMORY_BYTES)),
                 unlessAuto(root, "backgroundThreads", StoreSettings::threads),
                 unlessAuto(root, "directIo", Keywords::flag),
                 root.optional("rowCache", StoreSettings::caching).orElse(RowCaching.ON));

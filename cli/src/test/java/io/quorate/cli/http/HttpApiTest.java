@@ -27,6 +27,7 @@ import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -461,7 +462,7 @@ class HttpApiTest {
     @Order(Order.DEFAULT + 3)
     void theTestsAboveHaveCheckedAnAnswerOfEveryRoute() {
         assertThat(DOCUMENT.succeeded())
-                .containsAll(new ClusterApi()
+                .containsAll(new ClusterApi(HeapShares.ofJvm())
                         .routes().stream()
                                 .map(route ->
                                         route.method() + " " + route.path().replace("...", ""))

@@ -12,6 +12,7 @@ import io.quorate.server.http.NodeRoutes;
 import io.quorate.server.http.WalEndpoint;
 import io.quorate.server.metrics.MetricsPage;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -48,7 +49,7 @@ final class OpenApiDocument {
     static Map<String, HttpRoute> routes() {
         HealthCheck health = new HealthCheck(new NodeId("n1"));
         List<HttpRoute> own = NodeRoutes.of(health, new MetricsPage(new MetricRegistry(), health), WalEndpoint.CLOSED);
-        return Stream.concat(own.stream(), new ClusterApi().routes().stream())
+        return Stream.concat(own.stream(), new ClusterApi(HeapShares.ofJvm()).routes().stream())
                 .collect(Collectors.toMap(
                         route -> route.method() + " " + route.path().replace("...", ""), route -> route));
     }

@@ -93,6 +93,7 @@ class ConfigFileTest {
                 http: "[::1]:7101"
                 preset: many-shards
                 memory: 1GiB
+                heapBudget: 200MiB
                 diskReserve: 1GiB
                 transfers: {count: 2, rate: 8MiB}
                 drain: 250ms
@@ -123,6 +124,7 @@ class ConfigFileTest {
                 .hasValueSatisfying(address -> assertThat(address).hasToString("[::1]:7101"));
         assertThat(config.preset()).isEqualTo(Preset.MANY_SHARDS);
         assertThat(config.store().memoryBytes()).contains(1L << 30);
+        assertThat(config.store().heapBudgetBytes()).contains(200L << 20);
         assertThat(config.diskReserveBytes()).isEqualTo(1 << 30);
         assertThat(config.transfers()).isEqualTo(new TransferLimits(2, 8 << 20));
         assertThat(config.drain()).isEqualTo(Duration.ofMillis(250));
@@ -243,6 +245,7 @@ class ConfigFileTest {
                 "archiveKey: /dev/zero | larger than the limit of 4MiB",
                 "shippingKey: /dev/zero | larger than the limit of 4MiB",
                 "memory: 1MiB        | is not within 32MiB and 1024GiB",
+                "heapBudget: 1MiB    | is not within 32MiB and 1024GiB",
                 "diskReserve: 1KiB   | is not within 1MiB and 1048576GiB",
                 "transfers: {count: 0} | is not a number within 1 and 16",
                 "transfers: {rate: 1KiB} | is not within 1MiB and 1024GiB",

@@ -14,6 +14,7 @@ import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.io.Directory;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.segment.LogCheck;
 import io.quorate.wal.transfer.CheckpointReceiver;
 import io.quorate.wal.transfer.CheckpointRequest;
@@ -53,7 +54,6 @@ final class PaxosEngine implements ConsensusEngine {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long MAX_UNREAD_BYTES = 64 << 20;
     private static final int ENTRIES_PER_WINDOW = 4;
-    private static final int HEAP_FRACTION = 8;
     private static final long HOUSEKEEPING_MILLIS = 10_000;
 
     /** Opens the acceptor log. */
@@ -108,7 +108,7 @@ final class PaxosEngine implements ConsensusEngine {
                 node,
                 () -> AcceptorLog.open(
                         node.directory().resolve(LOG_DIRECTORY), node.cluster(), node.self(), node.threads()),
-                Runtime.getRuntime().maxMemory() / HEAP_FRACTION);
+                node.heap().bytesOf(HeapShares.Share.PAXOS_ENTRIES));
     }
 
     /** Starts an engine whose replicas shrink their windows while they together hold more than {@code memoryBytes}. */

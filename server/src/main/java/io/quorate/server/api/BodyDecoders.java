@@ -1,5 +1,6 @@
 package io.quorate.server.api;
 
+import io.quorate.wal.resource.HeapShares;
 import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
@@ -13,13 +14,13 @@ import java.util.concurrent.RejectedExecutionException;
 final class BodyDecoders {
     static final int LARGE_BYTES = 16 << 10;
 
-    private static final long HEAP_BYTES_PER_DECODER = 256 << 20;
+    private static final long BYTES_PER_DECODER = 64 << 20;
 
     private final Queue<Runnable> waiting = new ArrayDeque<>();
     private long free;
 
-    BodyDecoders(long heapBytes) {
-        this.free = Math.max(1, heapBytes / HEAP_BYTES_PER_DECODER);
+    BodyDecoders(HeapShares heap) {
+        this.free = Math.max(1, heap.bytesOf(HeapShares.Share.HTTP_DECODING) / BYTES_PER_DECODER);
     }
 
     /** Returns an executor that runs its tasks on these threads, within the limit. The tasks must not throw. */

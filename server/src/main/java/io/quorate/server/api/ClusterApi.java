@@ -25,6 +25,7 @@ import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.HashSet;
@@ -48,7 +49,11 @@ public final class ClusterApi implements NodeModule {
     /** Opened by the first request, so that a node whose API is unused pays nothing for it. */
     private volatile Optional<ClusterGateway> gateway = Optional.empty();
 
-    private final BodyDecoders decoders = new BodyDecoders(Runtime.getRuntime().maxMemory());
+    private final BodyDecoders decoders;
+
+    public ClusterApi(HeapShares heap) {
+        this.decoders = new BodyDecoders(heap);
+    }
 
     private interface Operation {
         HttpReply answer(ClusterGateway cluster, HttpCall call);

@@ -2,6 +2,7 @@ package io.quorate.server.http;
 
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,17 +35,17 @@ final class Dispatcher {
     private static final int MIN_GZIP_BYTES = 4096;
     private static final Pattern ACCEPTS_GZIP = Pattern.compile("\\bgzip\\s*(,|$)");
 
-    /** A larger request is parsed on a thread of its own, and a larger answer counts towards {@link #MAX_UNSENT_BYTES}. */
+    /** A larger request is parsed on a thread of its own, and a larger answer counts towards {@link #maxUnsentBytes}. */
     private static final int LARGE_BYTES = 16 << 10;
 
-    private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
-    private static final long MAX_UNSENT_BYTES = Math.min(128 << 20, HEAP_BYTES / 4);
+    private static final long MAX_UNSENT_BYTES = 128 << 20;
     private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(10);
 
     private final List<HttpRoute> routes;
     private final RequestGuard guard;
     private final HttpMetrics metrics;
     private final AcceptedRequests accepted;
+    private final long maxUnsentBytes;
     private final Map<Lane, LaneLimiter> limiters = new EnumMap<>(Lane.class);
     private final Map<Lane, LaneQueues> queues = new EnumMap<>(Lane.class);
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -70,7 +71,12 @@ final class Dispatcher {
         }
     }
 
-    Dispatcher(List<HttpRoute> routes, RequestGuard guard, HttpMetrics metrics, AcceptedRequests accepted) {
+    Dispatcher(
+            List<HttpRoute> routes,
+            RequestGuard guard,
+            HttpMetrics metrics,
+            AcceptedRequests accepted,
+            HeapShares heap) {
         // The most frequent requests are matched first.
         this.routes = routes.stream()
                 .sorted(Comparator.comparing(route -> route.lane() != Lane.KEYS))
@@ -78,10 +84,11 @@ final class Dispatcher {
         this.guard = guard;
         this.metrics = metrics;
         this.accepted = accepted;
+        this.maxUnsentBytes = Math.min(MAX_UNSENT_BYTES, heap.bytesOf(HeapShares.Share.HTTP_ANSWERS));
         for (Lane lane : Lane.values()) {
             if (lane.maxRunning > 0) {
                 limiters.put(lane, new LaneLimiter(lane, System::nanoTime));
-                queues.put(lane, new LaneQueues(lane, HEAP_BYTES));
+                queues.put(lane, new LaneQueues(lane, heap));
             }
         }
     }
@@ -250,9 +257,9 @@ final class Dispatcher {
         int bytes = reply.body().length();
         if (bytes > LARGE_BYTES) {
             exchange.releases.add(() -> unsentBytes.addAndGet(-bytes));
-            if (unsentBytes.addAndGet(bytes) > MAX_UNSENT_BYTES && !exchange.changes()) {
+            if (unsentBytes.addAndGet(bytes) > maxUnsentBytes && !exchange.changes()) {
                 throw new HttpProblem(
-                        503, "BUSY", "clients have yet to read " + MAX_UNSENT_BYTES + " bytes of earlier answers");
+                        503, "BUSY", "clients have yet to read " + maxUnsentBytes + " bytes of earlier answers");
             }
         }
         return reply;

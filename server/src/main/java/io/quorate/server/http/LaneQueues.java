@@ -1,5 +1,6 @@
 package io.quorate.server.http;
 
+import io.quorate.wal.resource.HeapShares;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -97,11 +98,11 @@ final class LaneQueues {
     private long freeCapacity;
 
     /** A write is in memory several times: as a body, a command, a record and an entry. So a small heap takes fewer bodies. */
-    LaneQueues(Lane lane, long heapBytes) {
+    LaneQueues(Lane lane, HeapShares heap) {
         this.shared = lane != Lane.METRICS;
         this.freePlaces = lane.maxRunning + lane.maxWaiting;
         this.freeCapacity = lane == Lane.KEYS
-                ? Math.min(MAX_BODY_BYTES, Math.max(heapBytes / 16, 4L * lane.maxBodyBytes))
+                ? Math.min(MAX_BODY_BYTES, Math.max(heap.bytesOf(HeapShares.Share.HTTP_BODIES), 4L * lane.maxBodyBytes))
                 : lane.maxRunning;
     }
 

@@ -4,6 +4,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.quorate.server.tls.TlsMaterial;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -82,7 +83,7 @@ public final class NodeHttpServer implements AutoCloseable {
             List<HttpRoute> routes,
             MetricRegistry metrics)
             throws IOException {
-        return start(address, tls, access, routes, metrics, Set.of());
+        return start(address, tls, access, routes, metrics, Set.of(), HeapShares.ofJvm());
     }
 
     /** Starts serving, and also accepts the {@linkplain HostNames host names} of proxies. */
@@ -92,9 +93,10 @@ public final class NodeHttpServer implements AutoCloseable {
             Supplier<AccessControl> access,
             List<HttpRoute> routes,
             MetricRegistry metrics,
-            Set<String> furtherHosts)
+            Set<String> furtherHosts,
+            HeapShares heap)
             throws IOException {
-        return start(address, tls, new RequestGuard(address, tls, access, furtherHosts), routes, metrics);
+        return start(address, tls, new RequestGuard(address, tls, access, furtherHosts), routes, metrics, heap);
     }
 
     static NodeHttpServer start(
@@ -102,7 +104,8 @@ public final class NodeHttpServer implements AutoCloseable {
             Optional<TlsMaterial> tls,
             RequestGuard guard,
             List<HttpRoute> routes,
-            MetricRegistry metrics)
+            MetricRegistry metrics,
+            HeapShares heap)
             throws IOException {
         Server server = new Server(threads(), new ScheduledExecutorScheduler("http-timer", true), null);
         ServerConnector connector = connector(
@@ -110,7 +113,7 @@ public final class NodeHttpServer implements AutoCloseable {
                 address,
                 tls.map(material -> secured(material, guard.access().isEnforced())));
         AcceptedRequests accepted = new AcceptedRequests();
-        Dispatcher dispatcher = new Dispatcher(routes, guard, new HttpMetrics(metrics), accepted);
+        Dispatcher dispatcher = new Dispatcher(routes, guard, new HttpMetrics(metrics), accepted, heap);
         server.setHandler(new Handler.Abstract.NonBlocking() {
             @Override
             public boolean handle(Request request, Response response, Callback callback) {

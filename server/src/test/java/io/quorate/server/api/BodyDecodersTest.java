@@ -2,6 +2,7 @@ package io.quorate.server.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.quorate.wal.resource.HeapShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -12,7 +13,7 @@ class BodyDecodersTest {
     void bodiesBeyondTheLimitWaitInOrderWithoutAThread() {
         List<Runnable> threads = new ArrayList<>();
         List<Integer> decoded = new ArrayList<>();
-        Executor decoders = new BodyDecoders(512 << 20).on(threads::add);
+        Executor decoders = new BodyDecoders(new HeapShares(512 << 20)).on(threads::add);
         List.of(0, 1, 2, 3).forEach(body -> decoders.execute(() -> decoded.add(body)));
         assertThat(threads).hasSize(2);
         threads.forEach(Runnable::run);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.codahale.metrics.MetricRegistry;
 import io.quorate.statemachine.access.AccessControl;
 import io.quorate.topology.NodeId;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -43,7 +44,8 @@ class BehindProxyTest {
                         new HttpRoute("GET", "/stream/{status}", Optional.empty(), Lane.STREAMS, Set.of(), action),
                         new HttpRoute("GET", "/key/{status}", Optional.empty(), Lane.KEYS, Set.of(), action)),
                 new MetricRegistry(),
-                Set.of(HostNames.check("DB.example.org")));
+                Set.of(HostNames.check("DB.example.org")),
+                HeapShares.ofJvm());
     }
 
     @AfterAll

@@ -8,6 +8,7 @@ import io.quorate.statemachine.access.AccessPolicy;
 import io.quorate.statemachine.access.AccessRole;
 import io.quorate.topology.NodeId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -53,7 +54,8 @@ class DispatcherTest {
                 Optional.empty(),
                 new RequestGuard(configured, Optional.empty(), () -> access),
                 routes,
-                new MetricRegistry());
+                new MetricRegistry(),
+                HeapShares.ofJvm());
     }
 
     @AfterEach
@@ -166,7 +168,8 @@ class DispatcherTest {
                 Optional.empty(),
                 new RequestGuard(LOOPBACK, Optional.empty(), access::get),
                 List.of(route),
-                new MetricRegistry());
+                new MetricRegistry(),
+                HeapShares.ofJvm());
         List<Socket> held = new ArrayList<>();
         for (int i = 0; i < Lane.CONFIRMATIONS.maxRunning; i++) {
             held.add(open("PUT /slot", HOST));

@@ -3,6 +3,7 @@ package io.quorate.server.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.wal.resource.HeapShares;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -10,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class LaneQueuesTest {
     private static final int LARGE = 2 << 20;
 
-    private final LaneQueues queues = new LaneQueues(Lane.KEYS, 1 << 30);
+    private final LaneQueues queues = new LaneQueues(Lane.KEYS, new HeapShares(1 << 30));
 
     private List<LaneQueues.Ticket> enter(int requests, String shard, int bytes, int maxRunning) {
         return Stream.generate(() -> queues.enter(new LaneQueues.Demand(shard, bytes, maxRunning)))
@@ -46,7 +47,7 @@ class LaneQueuesTest {
 
     @Test
     void aSmallHeapAdmitsFewerBodies() {
-        LaneQueues small = new LaneQueues(Lane.KEYS, 256 << 20);
+        LaneQueues small = new LaneQueues(Lane.KEYS, new HeapShares(256 << 20));
         List<LaneQueues.Ticket> writes = Stream.generate(() -> small.enter(new LaneQueues.Demand("s", LARGE, 200)))
                 .limit(20)
                 .toList();

@@ -3,6 +3,7 @@ package io.quorate.wal.engine;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,6 +45,11 @@ public interface EngineContext {
     /** Returns the limits that all engines of the node share. A context without a node returns a new budget at each call. */
     default TransferBudget transfers() {
         return new TransferBudget();
+    }
+
+    /** Returns the node's shares of the heap. */
+    default HeapShares heap() {
+        return HeapShares.ofJvm();
     }
 
     /** Returns the CRC32C that a checkpoint's manifest has for each file, by relative path; empty if its format is unknown. */

@@ -3,6 +3,8 @@ package io.quorate.statemachine.service;
 import io.quorate.statemachine.net.QuorateMethods;
 import io.quorate.statemachine.net.memory.BufferBudget;
 import io.quorate.statemachine.net.memory.CallMemory;
+import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.resource.HeapShares.Share;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Semaphore;
@@ -23,7 +25,7 @@ import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
  * another or the traffic between nodes. Thread-safe.
  */
 public final class PortLimits extends ServerStreamTracer.Factory implements ServerInterceptor {
-    private static final int HEAP_BYTES_PER_CALL = 64 << 10;
+    private static final int BYTES_PER_CALL = 4 << 10;
 
     private record Service(BufferBudget buffers, int maxMessageBytes, boolean unary, Semaphore calls) {}
 
@@ -32,9 +34,10 @@ public final class PortLimits extends ServerStreamTracer.Factory implements Serv
     /** Everything else is traffic between nodes, whose messages only the server's own setting limits. */
     private final Service nodes;
 
-    PortLimits(int maxMessageBytes, long heapBytes) {
-        this.maxCalls = (int) Math.min(Integer.MAX_VALUE, Math.max(4096, heapBytes / HEAP_BYTES_PER_CALL));
-        long requests = Math.max(32 << 20, heapBytes / 8);
+    PortLimits(int maxMessageBytes, HeapShares heap) {
+        this.maxCalls =
+                (int) Math.min(Integer.MAX_VALUE, Math.max(4096, heap.bytesOf(Share.PORT_CALLS) / BYTES_PER_CALL));
+        long requests = Math.max(32 << 20, heap.bytesOf(Share.PORT_BUFFERS));
         this.services = Map.of(
                 QuorateMethods.CLIENT_SERVICE, service(requests, maxMessageBytes, false),
                 QuorateMethods.ADMIN_SERVICE, service(requests, maxMessageBytes, true),
@@ -48,9 +51,8 @@ public final class PortLimits extends ServerStreamTracer.Factory implements Serv
                 new BufferBudget(bufferBytes, System::nanoTime), maxMessageBytes, unary, new Semaphore(maxCalls));
     }
 
-    /** Returns the limits for this process' heap. */
-    public static PortLimits of(StreamLimits limits) {
-        return new PortLimits(limits.maxInboundBytes(), Runtime.getRuntime().maxMemory());
+    public static PortLimits of(StreamLimits limits, HeapShares heap) {
+        return new PortLimits(limits.maxInboundBytes(), heap);
     }
 
     /** Also turns off gRPC's compression, with which a message could grow after it was counted. No release uses it. */

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.service;
 
+import io.quorate.wal.resource.HeapShares;
 import java.util.EnumSet;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,9 +17,16 @@ public final class QuorateServices implements GrpcServices.Customizer {
     private final ShipService standbys;
     private final ChunkService chunks;
     private final AdminService admin;
+    private final HeapShares heap;
     private volatile Optional<PortLimits> clientPort = Optional.empty();
 
     public QuorateServices(ClientService clients, ShipService standbys, ChunkService chunks, AdminHandler admin) {
+        this(clients, standbys, chunks, admin, HeapShares.ofJvm());
+    }
+
+    public QuorateServices(
+            ClientService clients, ShipService standbys, ChunkService chunks, AdminHandler admin, HeapShares heap) {
+        this.heap = heap;
         this.chunks = Objects.requireNonNull(chunks, "chunks");
         this.standbys = Objects.requireNonNull(standbys, "standbys");
         this.clients = Objects.requireNonNull(clients, "clients");
@@ -36,7 +44,7 @@ public final class QuorateServices implements GrpcServices.Customizer {
             builder.addService(admin);
         }
         builder.callExecutor(new EventLoopCalls());
-        PortLimits port = PortLimits.of(clients.limits());
+        PortLimits port = PortLimits.of(clients.limits(), heap);
         if (types.contains(GrpcServices.Type.CLIENT)) {
             clientPort = Optional.of(port);
         }

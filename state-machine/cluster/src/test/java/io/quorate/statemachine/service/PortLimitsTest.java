@@ -19,6 +19,7 @@ import io.quorate.topology.NodeId;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -64,7 +65,7 @@ class PortLimitsTest {
     /** Counted at the node, because a caller learns of the end only after it has read its answers. */
     private final AtomicInteger failedCalls = new AtomicInteger();
 
-    private final PortLimits limits = new PortLimits(MESSAGE_BYTES, 0);
+    private final PortLimits limits = new PortLimits(MESSAGE_BYTES, new HeapShares(1));
     private final FramePort frames = new FramePort(true, Optional.empty());
     private final List<Socket> sockets = new ArrayList<>();
     private final ServedShards served = new ServedShards(

@@ -9,6 +9,7 @@ import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.raft.RatisSettings;
 import io.quorate.statemachine.raft.TlsFiles;
+import io.quorate.statemachine.rocksdb.NodeStores;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.statemachine.rocksdb.RowCaching;
@@ -23,6 +24,7 @@ import io.quorate.topology.route.Route;
 import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.membership.MembershipPreset;
+import io.quorate.wal.resource.HeapShares;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -66,6 +68,7 @@ public final class NodeBuilder {
     private Optional<ServerInterceptor> interceptor = Optional.empty();
     private ExpectedModules expectedModules = ExpectedModules.NONE;
     private Periods periods = Periods.REAL;
+    private HeapShares heap = HeapShares.ofJvm();
 
     NodeBuilder(NodeId node, String address, Path dataDirectory) {
         NodeAddress.checkAdvertised(address);
@@ -168,20 +171,36 @@ public final class NodeBuilder {
         this.periods = chosen;
     }
 
+    HeapShares heap() {
+        return heap;
+    }
+
     private NodeExtras extras() {
         if (initialPeers.isEmpty() && initialShards.isEmpty() && initialRoutes.isEmpty()) {
-            return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods);
+            return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods, heap);
         }
         return new NodeExtras(
                 Optional.of(new BootstrapPlan(initialPeers, initialShards, initialRoutes)),
                 interceptor,
                 expectedModules,
-                periods);
+                periods,
+                heap);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#forMachine}. It has no effect with {@link #stores}. */
     public NodeBuilder memory(RocksDbMemory budget) {
         this.memory = Optional.of(Objects.requireNonNull(budget, "budget"));
+        return this;
+    }
+
+    /**
+     * Sets the heap from which the node sizes its caches and buffers, for a program that needs much of the heap itself or runs several nodes.
+     * The default, and the most that takes effect, is the JVM's whole heap. It is not a hard limit, and does not reach your own {@link #stores}.
+     *
+     * @param bytes at least 32 MiB
+     */
+    public NodeBuilder heapBudgetBytes(long bytes) {
+        this.heap = HeapShares.atMost(bytes);
         return this;
     }
 
@@ -308,9 +327,7 @@ public final class NodeBuilder {
             return start(stores.get(), () -> {});
         }
         RocksDbMemory budget = memory.orElseGet(RocksDbMemory::forMachine);
-        RocksDbStateStoreFactory rocksDb = directIo.isPresent()
-                ? new RocksDbStateStoreFactory(budget, directIo.get(), rowCache)
-                : new RocksDbStateStoreFactory(budget, rowCache);
+        RocksDbStateStoreFactory rocksDb = NodeStores.open(budget, directIo, rowCache, heap);
         try {
             return start(rocksDb, rocksDb::close);
         } catch (Exception | Error e) {

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.node.ops.ExpectedModules;
 import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.wal.resource.HeapShares;
 import java.util.Optional;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 
@@ -15,7 +16,8 @@ record NodeExtras(
         Optional<BootstrapPlan> bootstrap,
         Optional<ServerInterceptor> interceptor,
         ExpectedModules modules,
-        Periods periods) {
+        Periods periods,
+        HeapShares heap) {
     static final NodeExtras NONE =
-            new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL);
+            new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL, HeapShares.ofJvm());
 }

@@ -8,6 +8,7 @@ import io.quorate.statemachine.node.ops.NodeModule;
 import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.resource.HeapShares;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -89,6 +90,11 @@ public final class NodeModules {
     /** Sets the periods of the nodes that a builder starts. */
     public static void periods(NodeBuilder node, Periods periods) {
         node.periods(periods);
+    }
+
+    /** Returns the shares of the heap of the nodes that a builder starts. */
+    public static HeapShares heap(NodeBuilder node) {
+        return node.heap();
     }
 
     /** Puts an interceptor before all services of the nodes that a builder starts. */

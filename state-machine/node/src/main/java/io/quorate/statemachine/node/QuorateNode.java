@@ -65,7 +65,6 @@ import io.quorate.statemachine.service.ShipService;
 import io.quorate.statemachine.service.StreamLimits;
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
-import io.quorate.statemachine.shard.period.Periods;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ClusterId;
@@ -251,7 +250,7 @@ public final class QuorateNode implements AutoCloseable {
      * @throws IOException if a shard's directory is foreign or newer, or the port is taken; says which
      */
     public QuorateNode(NodeConfig config) throws IOException {
-        this(config, opening(config, Periods.REAL));
+        this(config, opening(config, NodeExtras.NONE));
     }
 
     QuorateNode(NodeConfig config, HostOpening opening) throws IOException {
@@ -400,12 +399,16 @@ public final class QuorateNode implements AutoCloseable {
 
     /** Starts a node that closes {@code owned} after everything else. */
     static QuorateNode start(NodeConfig config, NodeExtras extras, Closeable owned) throws IOException {
-        return new QuorateNode(config, opening(config, extras.periods()), extras, owned);
+        return new QuorateNode(config, opening(config, extras), extras, owned);
     }
 
-    private static HostOpening opening(NodeConfig config, Periods periods) {
+    private static HostOpening opening(NodeConfig config, NodeExtras extras) {
         return (hosting, services) -> RatisHosts.open(
-                hosting, services, new AddressExchange.Settings(config.address(), config.seeds()), periods);
+                hosting,
+                services,
+                new AddressExchange.Settings(config.address(), config.seeds()),
+                extras.periods(),
+                extras.heap());
     }
 
     private synchronized void open() throws IOException {
@@ -576,8 +579,8 @@ public final class QuorateNode implements AutoCloseable {
         ServedNode self = new ServedNode(cluster, identity().peer());
         ClientService clients = new ClientService(self, shards, new InformedLocator(shards.shards()), limits());
         client.attach(clients);
-        QuorateServices services =
-                new QuorateServices(clients, standbysOf(shards), new ChunkService(self, chunks), operations);
+        QuorateServices services = new QuorateServices(
+                clients, standbysOf(shards), new ChunkService(self, chunks), operations, extras.heap());
         port = Optional.of(services);
         return (server, types) -> guard(services.customize(server, types));
     }
@@ -728,7 +731,7 @@ public final class QuorateNode implements AutoCloseable {
                 config.listen(),
                 config.tls(),
                 new AdminService(operations),
-                server -> guard(PortLimits.of(limits()).install(server)));
+                server -> guard(PortLimits.of(limits(), extras.heap()).install(server)));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.compat.LogCache;
+import io.quorate.wal.resource.HeapShares;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -16,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the logs of all groups of a node within a quarter of the heap. Their indexes may take half of that, and their caches get the rest.
- * The largest are freed first. The entries that absent members lack may take up to another quarter. Thread-safe.
+ * Keeps the logs of all groups of a node within their share of the heap. Their indexes may take half of that, and their caches get the rest.
+ * The largest are freed first. The entries that absent members lack may take as much again. Thread-safe.
  */
 final class LogCacheBudget {
     private static final Logger log = LoggerFactory.getLogger(LogCacheBudget.class);
@@ -45,8 +46,8 @@ final class LogCacheBudget {
     private long purgesCheckedNanos = checkedNanos;
 
     /** @param threads may be blocked by a group whose disk hangs, one for each such group */
-    LogCacheBudget(long heapBytes, Executor threads) {
-        this.budgetBytes = heapBytes / 4;
+    LogCacheBudget(HeapShares heap, Executor threads) {
+        this.budgetBytes = heap.bytesOf(HeapShares.Share.RAFT_LOGS);
         this.index = new LogIndexBudget(budgetBytes / 2 / LogCache.INDEX_BYTES_PER_ENTRY);
         this.threads = threads;
     }

@@ -136,7 +136,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
                 ticker,
                 pool,
                 new LazyWriteBuffers(directory.root().resolve("zeros")),
-                new LogCacheBudget(Runtime.getRuntime().maxMemory(), pool),
+                new LogCacheBudget(host.heap(), pool),
                 crowd);
         directory.reveal();
         this.checkpoints = new CheckpointService(host, this::find, pool);
@@ -247,8 +247,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     private RaftServer build(Parameters parameters) throws IOException {
         RatisGlobals.initialize();
-        RaftProperties properties =
-                config.raft().fittedTo(Runtime.getRuntime().maxMemory()).toProperties(directory.root());
+        RaftProperties properties = config.raft().fittedTo(host.heap()).toProperties(directory.root());
         InetSocketAddress address = GrpcWiring.listenAddress(config.address());
         GrpcConfigKeys.Server.setHost(properties, address.getHostString());
         GrpcConfigKeys.Server.setPort(properties, address.getPort());

@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.shard.address.AddressExchange;
 import io.quorate.statemachine.shard.period.Periods;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -16,8 +17,9 @@ public final class RatisHosts {
             HostConfig config,
             Function<RatisShardHost, GrpcServices.Customizer> services,
             AddressExchange.Settings exchange,
-            Periods periods)
+            Periods periods,
+            HeapShares heap)
             throws IOException {
-        return new RatisShardHost(config, services, Optional.of(exchange), periods);
+        return new RatisShardHost(config, services, Optional.of(exchange), periods, heap);
     }
 }

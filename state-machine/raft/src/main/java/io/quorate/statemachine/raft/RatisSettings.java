@@ -2,6 +2,7 @@ package io.quorate.statemachine.raft;
 
 import io.quorate.statemachine.raft.replication.PromptAppenders;
 import io.quorate.statemachine.shard.batch.WriteLimits;
+import io.quorate.wal.resource.HeapShares;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,8 +55,6 @@ public record RatisSettings(
      * own fields, the frame in its log, and {@link WriteLimits#SHIPPING_BYTES}. Ratis deposes a leader for one byte too few.
      */
     static final int ENTRY_OVERHEAD_BYTES = 1024 + WriteLimits.SHIPPING_BYTES;
-
-    private static final int SEGMENTS_IN_HEAP = 96;
 
     /** An fsync that changes a file's length must also write the file system's journal. Larger steps delay the fsync that takes them. */
     private static final int MAX_PREALLOCATED_BYTES = 256 << 10;
@@ -275,12 +274,12 @@ public record RatisSettings(
      * Returns these settings with the default log cache scaled to the heap. Ratis keeps each shard's open segment and its cache in the
      * heap, so a client could otherwise fill a small one by writing to a few shards. Other sizes than the default are kept.
      */
-    RatisSettings fittedTo(long heapBytes) {
+    RatisSettings fittedTo(HeapShares heap) {
         RatisSettings defaults = lan();
         if (segmentBytes != defaults.segmentBytes || cachedSegmentBytes != defaults.cachedSegmentBytes) {
             return this;
         }
-        int fitted = (int) Math.min(segmentBytes, Math.max(appenderBytes, heapBytes / SEGMENTS_IN_HEAP));
+        int fitted = (int) Math.min(segmentBytes, Math.max(appenderBytes, heap.bytesOf(HeapShares.Share.RAFT_SEGMENT)));
         return new RatisSettings(
                 electionTimeoutMin,
                 electionTimeoutMax,

@@ -17,6 +17,7 @@ import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.io.Cleanup;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -45,7 +46,7 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
      */
     public RatisShardHost(HostConfig config, Function<RatisShardHost, GrpcServices.Customizer> services)
             throws IOException {
-        this(config, services, Optional.empty(), Periods.REAL);
+        this(config, services, Optional.empty(), Periods.REAL, HeapShares.ofJvm());
     }
 
     /**
@@ -61,21 +62,28 @@ public final class RatisShardHost implements ShardDirectory, AutoCloseable {
             String advertised,
             List<String> seeds)
             throws IOException {
-        this(config, services, Optional.of(new AddressExchange.Settings(advertised, seeds)), Periods.REAL);
+        this(
+                config,
+                services,
+                Optional.of(new AddressExchange.Settings(advertised, seeds)),
+                Periods.REAL,
+                HeapShares.ofJvm());
     }
 
     RatisShardHost(
             HostConfig config,
             Function<RatisShardHost, GrpcServices.Customizer> services,
             Optional<AddressExchange.Settings> exchange,
-            Periods periods)
+            Periods periods,
+            HeapShares heap)
             throws IOException {
         this.frames = GrpcWiring.frames(config.raft().frames(), config.tls());
         this.host = new ShardHost(
                 settings(config, exchange, frames),
                 new RatisProvider(config, () -> services.apply(this), frames),
                 periods,
-                config.raft().transfers().newBudget());
+                config.raft().transfers().newBudget(),
+                heap);
         this.preloads = new Preloads(host.preloads());
         try {
             host.start();

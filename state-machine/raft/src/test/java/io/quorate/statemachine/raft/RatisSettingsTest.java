@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.statemachine.shard.apply.KeptLog;
+import io.quorate.wal.resource.HeapShares;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -79,17 +80,18 @@ class RatisSettingsTest {
 
     @Test
     void onlyTheDefaultLogCacheShrinksWithTheHeap() {
-        assertThat(LAN.fittedTo(3L << 30)).isEqualTo(LAN);
-        assertThat(LAN.fittedTo(Long.MAX_VALUE)).isEqualTo(LAN);
-        assertThat(LAN.fittedTo(768 << 20).segmentBytes()).isEqualTo(8 << 20);
-        assertThat(LAN.fittedTo(768 << 20).cachedSegmentBytes()).isEqualTo(12 << 20);
-        assertThat(LAN.fittedTo(64 << 20).segmentBytes()).isEqualTo(LAN.appenderBytes());
-        assertThat(RatisSettings.manyShards().fittedTo(64 << 20)).isEqualTo(RatisSettings.manyShards());
+        assertThat(LAN.fittedTo(new HeapShares(3L << 30))).isEqualTo(LAN);
+        assertThat(LAN.fittedTo(new HeapShares(Long.MAX_VALUE))).isEqualTo(LAN);
+        assertThat(LAN.fittedTo(new HeapShares(768 << 20)).segmentBytes()).isEqualTo(8 << 20);
+        assertThat(LAN.fittedTo(new HeapShares(768 << 20)).cachedSegmentBytes()).isEqualTo(12 << 20);
+        assertThat(LAN.fittedTo(new HeapShares(64 << 20)).segmentBytes()).isEqualTo(LAN.appenderBytes());
+        assertThat(RatisSettings.manyShards().fittedTo(new HeapShares(64 << 20)))
+                .isEqualTo(RatisSettings.manyShards());
     }
 
     @Test
     void theLimitForAbsentMembersSurvivesOtherChanges() {
-        RatisSettings limited = LAN.withAbsenceLog(5).withFrames(false).fittedTo(64 << 20);
+        RatisSettings limited = LAN.withAbsenceLog(5).withFrames(false).fittedTo(new HeapShares(64 << 20));
         assertThat(limited.absenceLogBytes()).hasValue(5);
         assertThatThrownBy(() -> LAN.withAbsenceLog(-1)).isInstanceOf(IllegalArgumentException.class);
     }

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.wal.resource.HeapShares;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The heap that the unwritten batches of a factory's stores share. A batch that gets no more writes a part, and never waits. Thread-safe. */
@@ -14,9 +15,8 @@ final class BatchHeap {
         this.maxShareBytes = Math.min(MAX_SHARE_BYTES, bytes / 2);
     }
 
-    /** A batch can take two to three times its share: it keeps one part for a rollback, and encodes another. */
-    static BatchHeap ofThisJvm() {
-        return new BatchHeap(Runtime.getRuntime().maxMemory() / 10);
+    static BatchHeap of(HeapShares heap) {
+        return new BatchHeap(heap.bytesOf(HeapShares.Share.BATCHES));
     }
 
     Share newShare() {

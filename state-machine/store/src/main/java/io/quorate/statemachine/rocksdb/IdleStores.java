@@ -3,6 +3,8 @@ package io.quorate.statemachine.rocksdb;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
+import io.quorate.wal.resource.HeapShares;
+import io.quorate.wal.resource.HeapShares.Share;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.Optional;
@@ -29,11 +31,7 @@ public final class IdleStores {
     /** Opening mostly takes CPU time. Many at once would starve the heartbeats, and the shards would lose their leaders. */
     static final int OPENED_AT_ONCE = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    /** The share of the heap for the writes that sleeping stores hold. */
-    private static final int HEAP_FRACTION = 32;
-
-    private final Semaphore spareBytes =
-            new Semaphore((int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_FRACTION));
+    private final Semaphore spareBytes;
     private final Set<ReopeningStore> open = ConcurrentHashMap.newKeySet();
     private final Semaphore openings = new Semaphore(OPENED_AT_ONCE, true);
     private final LongSupplier nanoTime;
@@ -42,10 +40,19 @@ public final class IdleStores {
 
     /** @param diskFull no store is closed while this is true, because closing and opening both write */
     public IdleStores(BooleanSupplier diskFull) {
-        this(System::nanoTime, diskFull, KEPT_OPEN);
+        this(diskFull, HeapShares.ofJvm());
+    }
+
+    public IdleStores(BooleanSupplier diskFull, HeapShares heap) {
+        this(System::nanoTime, diskFull, KEPT_OPEN, heap);
     }
 
     IdleStores(LongSupplier nanoTime, BooleanSupplier diskFull, int keptOpen) {
+        this(nanoTime, diskFull, keptOpen, HeapShares.ofJvm());
+    }
+
+    private IdleStores(LongSupplier nanoTime, BooleanSupplier diskFull, int keptOpen, HeapShares heap) {
+        this.spareBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, heap.bytesOf(Share.SLEEPING_STORES)));
         this.nanoTime = nanoTime;
         this.diskFull = diskFull;
         this.keptOpen = keptOpen;

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import io.quorate.wal.resource.HeapShares;
 import java.lang.management.ManagementFactory;
 
 /**
@@ -38,8 +39,8 @@ public record RocksDbMemory(
      * holds further blocks in whatever memory is free.
      */
     public static RocksDbMemory forMachine() {
-        Runtime runtime = Runtime.getRuntime();
-        return forMachine(machineBytes() - runtime.maxMemory(), runtime.availableProcessors());
+        return forMachine(
+                machineBytes() - HeapShares.jvmBytes(), Runtime.getRuntime().availableProcessors());
     }
 
     static RocksDbMemory forMachine(long bytesOutsideHeap, int processors) {

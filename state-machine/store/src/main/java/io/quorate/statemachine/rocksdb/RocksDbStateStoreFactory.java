@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -50,7 +51,7 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
 
     /** The same, with a choice about the row cache. */
     public RocksDbStateStoreFactory(RocksDbMemory memory, RowCaching caching) {
-        this(new SharedMemory(memory, DirectIo.WHERE_POSSIBLE, false, caching, BatchHeap.ofThisJvm()));
+        this(memory, Optional.empty(), caching, HeapShares.ofJvm());
     }
 
     /** @param directIo false to read and write all files through the page cache, as happens anyway where a file system refuses direct I/O */
@@ -60,8 +61,16 @@ public final class RocksDbStateStoreFactory implements StateStoreFactory, AutoCl
 
     /** The same, with a choice about the row cache. */
     public RocksDbStateStoreFactory(RocksDbMemory memory, boolean directIo, RowCaching caching) {
+        this(memory, Optional.of(directIo), caching, HeapShares.ofJvm());
+    }
+
+    RocksDbStateStoreFactory(RocksDbMemory memory, Optional<Boolean> directIo, RowCaching caching, HeapShares heap) {
         this(new SharedMemory(
-                memory, directIo ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF, directIo, caching, BatchHeap.ofThisJvm()));
+                memory,
+                directIo.orElse(true) ? DirectIo.WHERE_POSSIBLE : DirectIo.OFF,
+                directIo.orElse(false),
+                caching,
+                BatchHeap.of(heap)));
     }
 
     RocksDbStateStoreFactory(RocksDbMemory memory, BatchHeap batchHeap) {

@@ -13,6 +13,7 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,7 +39,8 @@ class PointReadsTest {
     private StateStore store;
 
     private StateView open(RowCaching caching) throws IOException, RocksDBException {
-        shared = new SharedMemory(RocksDbMemory.local(), DirectIo.OFF, false, caching, BatchHeap.ofThisJvm());
+        shared =
+                new SharedMemory(RocksDbMemory.local(), DirectIo.OFF, false, caching, BatchHeap.of(HeapShares.ofJvm()));
         database = StoreDatabase.open(shared, directory, false);
         store = new RocksDbStateStore(shared, database, directory, Position.START, List.of(), () -> {});
         States.put(store, 0, KEY, OLD);

@@ -23,6 +23,7 @@ import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.files.FileCheckpoint;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -108,6 +109,11 @@ public final class HostContext implements EngineContext {
     @Override
     public TransferBudget transfers() {
         return host.transfers();
+    }
+
+    @Override
+    public HeapShares heap() {
+        return host.heap();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.shard.apply.AbsenceRule;
 import io.quorate.statemachine.shard.health.DiskGuard;
 import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.resource.HeapShares;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -16,18 +17,19 @@ import org.slf4j.LoggerFactory;
 final class HostLogs {
     private static final Logger log = LoggerFactory.getLogger(HostLogs.class);
     private static final String GOSSIP_LOG_GAUGE = "gossip.log.bytes";
-    private static final int HEAP_DIVISOR = 16;
 
     private final ServedReplicas served;
     private final DiskGuard disk;
     private final TransferBudget transfers;
+    private final long heapBytes;
     private final Executor threads;
     private CompletableFuture<Void> checking = CompletableFuture.completedFuture(null);
 
-    HostLogs(ServedReplicas served, DiskGuard disk, TransferBudget transfers, Executor threads) {
+    HostLogs(ServedReplicas served, DiskGuard disk, TransferBudget transfers, HeapShares heap, Executor threads) {
         this.served = served;
         this.disk = disk;
         this.transfers = transfers;
+        this.heapBytes = heap.bytesOf(HeapShares.Share.ABSENCE_LOGS);
         this.threads = threads;
     }
 
@@ -55,7 +57,6 @@ final class HostLogs {
                 holders.stream().map(LogKeeper::onDisk).toList();
         AbsenceRule.toGiveUp(onDisk, AbsenceRule.diskLimitBytes(onDisk, freeBytes(), shortfallBytes))
                 .forEach(keeper -> keeper.giveUp(now, "disk space"));
-        long heapBytes = Runtime.getRuntime().maxMemory() / HEAP_DIVISOR;
         AbsenceRule.toGiveUp(holders.stream().map(LogKeeper::onHeap).toList(), heapBytes)
                 .forEach(keeper -> keeper.giveUp(now, "the heap"));
         holders.forEach(keeper -> keeper.reviewIfDue(now));

@@ -12,6 +12,7 @@ import io.quorate.statemachine.transport.EngineTransport;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.TransferBudget;
+import io.quorate.wal.resource.HeapShares;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -26,7 +27,8 @@ record HostResources(
         AddressBook addresses,
         GrpcPeerCalls peers,
         EngineTransport transport,
-        TransferBudget transfers) {
+        TransferBudget transfers,
+        HeapShares heap) {
 
     PeerId self() {
         return settings.self();

@@ -63,7 +63,11 @@ final class HostTicks {
         this.facts = facts;
         this.space = space;
         this.logs = new HostLogs(
-                lives.served(), disk, host.transfers(), host.executors().workers());
+                lives.served(),
+                disk,
+                host.transfers(),
+                host.heap(),
+                host.executors().workers());
         this.idleTimes = idleTimes;
         this.checks = checks;
     }

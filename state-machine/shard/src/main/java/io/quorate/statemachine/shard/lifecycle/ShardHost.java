@@ -35,6 +35,7 @@ import io.quorate.wal.engine.ReplicaStore;
 import io.quorate.wal.engine.Ticker;
 import io.quorate.wal.engine.TransferBudget;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -61,9 +62,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     private final AddressBook addresses = new AddressBook();
     private final HostConnections connections;
     private final Ticker ticker;
-    private final DiskGuard disk;
     private final HostSpace space;
-    private final IdleStores idleStores;
     private final IdleTimeFile idleTimes;
     private final PreloadTable preloads;
     private final ShardLives lives;
@@ -83,10 +82,11 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     public ShardHost(HostSettings settings, PortEngine.Provider raft, Periods periods) throws IOException {
-        this(settings, raft, periods, new TransferBudget());
+        this(settings, raft, periods, new TransferBudget(), HeapShares.ofJvm());
     }
 
-    public ShardHost(HostSettings settings, PortEngine.Provider raft, Periods periods, TransferBudget transfers)
+    public ShardHost(
+            HostSettings settings, PortEngine.Provider raft, Periods periods, TransferBudget transfers, HeapShares heap)
             throws IOException {
         this.settings = settings;
         this.periods = periods;
@@ -99,18 +99,18 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 settings.tick().toMillis(),
                 settings.electionTimeout().toMillis());
         this.connections = HostConnections.of(settings, addresses, executors);
-        this.disk = new DiskGuard(root, settings.diskReserveBytes());
-        this.idleStores = new IdleStores(disk::isFull);
+        DiskGuard disk = new DiskGuard(root, settings.diskReserveBytes());
         this.resources = new HostResources(
                 settings,
                 directory,
                 disk,
-                idleStores,
+                new IdleStores(disk::isFull, heap),
                 executors,
                 addresses,
                 connections.peers(),
                 connections.transport(),
-                transfers);
+                transfers,
+                heap);
         this.idleTimes = new IdleTimeFile(directory.idleTimes());
         this.comparisons = new ReplicaComparisons(
                 new ReplicaComparisons.Host(
@@ -156,7 +156,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         PortEngine raft = engines.startPort();
         port = Optional.of(raft);
         lives.read(alone::prepare);
-        disk.look();
+        resources.disk().look();
         SharedFiles.dropDamaged(settings.dataDirectory(), settings.self());
         alone.check();
         comparisons.start(lives.table().descriptors());
@@ -190,7 +190,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
     }
 
     public IdleStores idleStores() {
-        return idleStores;
+        return resources.idleStores();
     }
 
     /** Returns the mutable list of a shard's listeners, which outlives its replicas. */
