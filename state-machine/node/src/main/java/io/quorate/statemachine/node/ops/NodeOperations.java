@@ -362,7 +362,9 @@ public final class NodeOperations implements AdminHandler {
                 AdminBinding.clusterIn(arguments).ifPresent(this::checkCluster);
             }
             AdminRecipient.check(arguments, node.identity().node(), node.address());
-            node.host()
+            // A starting host may begin to serve before the handler runs.
+            node.startingHost()
+                    .or(node::host)
                     .ifPresent(host -> AdminSender.check(
                             arguments, host.authority().facts().lost()));
             if (run.operation().audited()

@@ -9,19 +9,25 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.quorate.statemachine.access.AccessControl;
+import io.quorate.statemachine.authority.ClusterFacts;
 import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.identity.NodeDirectory;
 import io.quorate.statemachine.identity.NodeIdentity;
 import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.net.LoopbackPorts;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.node.QuorateNode;
 import io.quorate.statemachine.raft.ApplicationCatalog;
+import io.quorate.statemachine.raft.RatisShardHost;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.ship.ShippingConfig;
 import io.quorate.statemachine.ship.StandbyShippers;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.NodeId;
+import io.quorate.topology.PeerId;
 import io.quorate.wal.engine.ThreadOwner;
 import io.quorate.wal.log.Bytes;
 import java.nio.file.Path;
@@ -29,6 +35,7 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -44,6 +51,7 @@ class NodeOperationsTest {
     private final ListAppender<ILoggingEvent> lines = new ListAppender<>();
     private NodeDirectory data;
     private NodeOperations operations;
+    private Optional<ShardHost> starting = Optional.empty();
     private final AdminClient nodes = new AdminClient(Optional.empty());
 
     @BeforeEach
@@ -92,6 +100,11 @@ class NodeOperationsTest {
         }
 
         @Override
+        public Optional<ShardHost> startingHost() {
+            return starting;
+        }
+
+        @Override
         public Optional<String> dismissal() {
             return Optional.empty();
         }
@@ -115,6 +128,23 @@ class NodeOperationsTest {
     private List<String> audited(String json) {
         operations.call("checkpoint", Bytes.utf8(json), Optional.of("CN=admin"));
         return lines.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+    }
+
+    @Test
+    void aStartingNodeRefusesACallerThatWasDeclaredLost() throws Exception {
+        PeerId lost = PeerId.parse("n3.00000000000000ff");
+        String address = "127.0.0.1:" + LoopbackPorts.pick(1).get(0);
+        try (QuorateNode node = QuorateNode.lan("n2", address, directory.resolve("n2"));
+                ClusterAdmin admin = ClusterAdmin.of(address)) {
+            admin.init(1);
+            starting = node.host().map(RatisShardHost::shards);
+            starting.orElseThrow().authority().learn(ClusterFacts.ofLost(Set.of(lost)));
+
+            Bytes call = Bytes.utf8("{\"sender\":\"" + lost + "\"}");
+
+            assertThatThrownBy(operations.call("shard.close", call, Optional.empty())::join)
+                    .hasMessageContaining("was declared lost");
+        }
     }
 
     @Test
