@@ -6,14 +6,9 @@ import io.quorate.cli.manual.ManualPage;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
@@ -42,40 +37,12 @@ class CliReferenceTest {
 
     @Test
     void thePageListsEveryCommandAndOption() throws IOException {
-        List<CommandSpec> commands = subcommands(Main.commandLine().getCommandSpec());
-        StringBuilder text = new StringBuilder("| command | purpose |\n|---|---|\n");
-        for (CommandSpec command : commands) {
-            text.append("| [`%1$s`](#quorate-%1$s) | %2$s |\n".formatted(command.name(), summary(command)));
-        }
-        text.append("\n### Connection options\n\nCommands that show `[CONNECTION]` take these options.\n");
+        StringBuilder text = new StringBuilder();
+        text.append("### Connection options\n\nCommands that show `[CONNECTION]` take these options.\n");
         text.append(table(connectionRows));
-        List<String> shared = sharedRows(commands);
-        text.append("\n### Shared arguments\n\nThese apply wherever a command lists them without describing them.\n");
-        text.append(table(shared));
-        commands.forEach(command -> describe(command, "###", shared, text));
+        subcommands(Main.commandLine().getCommandSpec()).forEach(command -> describe(command, "###", text));
 
         PAGE.assertGenerated("commands", text.toString());
-    }
-
-    /** The rows that several commands have. A label with several meanings is shared only in its most frequent one. */
-    private List<String> sharedRows(List<CommandSpec> commands) {
-        List<String> all =
-                commands.stream().flatMap(CliReferenceTest::rowsBelow).toList();
-        Map<String, String> byLabel = new TreeMap<>();
-        all.stream()
-                .filter(row -> Collections.frequency(all, row) > 1 && !connectionRows.contains(row))
-                .sorted(Comparator.comparingInt(row -> -Collections.frequency(all, row)))
-                .forEach(row -> byLabel.putIfAbsent(row.split("`")[1], row));
-        return List.copyOf(byLabel.values());
-    }
-
-    private static Stream<String> rowsBelow(CommandSpec command) {
-        return Stream.concat(rows(command), subcommands(command).stream().flatMap(CliReferenceTest::rowsBelow));
-    }
-
-    private static Stream<String> rows(CommandSpec command) {
-        return Stream.<ArgSpec>concat(command.positionalParameters().stream(), options(command).stream())
-                .map(CliReferenceTest::row);
     }
 
     private static List<OptionSpec> options(CommandSpec command) {
@@ -86,42 +53,33 @@ class CliReferenceTest {
                 .toList();
     }
 
-    private void describe(CommandSpec command, String heading, List<String> shared, StringBuilder text) {
-        List<OptionSpec> options = options(command);
-        List<String> rows = new ArrayList<>(rows(command).toList());
-        boolean connects = rows.containsAll(connectionRows);
-        if (connects) {
-            rows.removeAll(connectionRows);
+    private void describe(CommandSpec command, String heading, StringBuilder text) {
+        text.append("\n%s %s\n\n%s\n".formatted(heading, command.qualifiedName(), summary(command)));
+        List<String> arguments = arguments(command);
+        if (!arguments.isEmpty()) {
+            text.append("\n`%s`\n".formatted(String.join(" ", arguments)));
         }
-        text.append("\n%s %s\n\n".formatted(heading, command.qualifiedName()));
-        if (!rows.isEmpty() || subcommands(command).isEmpty()) {
-            text.append("`%s%s`\n\n".formatted(synopsis(command, options, rows), connects ? " [CONNECTION]" : ""));
-        }
-        rows.removeAll(shared);
-        text.append(summary(command)).append('\n').append(table(rows));
-        String sharedOptions = options.stream()
-                .filter(option -> shared.contains(row(option)))
-                .map(option -> "`" + label(option) + "`")
-                .collect(Collectors.joining(", "));
-        if (!sharedOptions.isEmpty()) {
-            text.append("\n[Shared options](#shared-arguments): %s.\n".formatted(sharedOptions));
-        }
-        subcommands(command).forEach(subcommand -> describe(subcommand, "####", shared, text));
+        subcommands(command).forEach(subcommand -> describe(subcommand, "####", text));
     }
 
-    /** The name, the parameters and the required options; {@code [OPTIONS]} stands for the rest of the rows. */
-    private static String synopsis(CommandSpec command, List<OptionSpec> options, List<String> rows) {
-        List<String> words = new ArrayList<>(List.of(command.qualifiedName()));
+    /** The parameters and the names of all options. Their values and meanings are left to {@code --help}. */
+    private List<String> arguments(CommandSpec command) {
+        List<String> words = new ArrayList<>();
         for (PositionalParamSpec parameter : command.positionalParameters()) {
             words.add(parameter.arity().min() > 0 ? label(parameter) : "[" + label(parameter) + "]");
         }
-        options.stream()
-                .filter(option -> option.required() && option.group() == null)
-                .forEach(option -> words.add(label(option)));
-        if (rows.size() > words.size() - 1) {
-            words.add("[OPTIONS]");
+        List<OptionSpec> options = options(command);
+        boolean connects = options.stream().map(CliReferenceTest::row).toList().containsAll(connectionRows);
+        for (OptionSpec option : options) {
+            if (!connects || !connectionRows.contains(row(option))) {
+                words.add(
+                        option.required() && option.group() == null ? label(option) : "[" + option.longestName() + "]");
+            }
         }
-        return String.join(" ", words);
+        if (connects) {
+            words.add("[CONNECTION]");
+        }
+        return words;
     }
 
     private static List<CommandSpec> subcommands(CommandSpec command) {
