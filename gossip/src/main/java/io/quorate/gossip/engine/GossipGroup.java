@@ -262,8 +262,12 @@ final class GossipGroup implements MultiMasterGroup {
     @Override
     public synchronized CompletableFuture<Void> configure(ReplicaRoster roster) {
         Optional<ReplicaFile> offered = ReplicaFile.of(node.self(), roster);
-        if (offered.isEmpty() || closed) {
+        if (offered.isEmpty()) {
             return notConfigurable();
+        }
+        if (closed) { // A replica that was removed earlier is being deleted, and the caller can then open a new one.
+            return CompletableFuture.failedFuture(new MembershipException(
+                    MembershipException.Fate.PASSING, "the replica on " + node.self() + " is closed"));
         }
         try {
             if (running.isEmpty()) {

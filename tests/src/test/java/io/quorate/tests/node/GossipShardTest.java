@@ -13,10 +13,12 @@ import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.node.AdminPause;
 import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.NodeId;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ReplicaRoster;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -25,6 +27,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.MembershipException;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
@@ -286,6 +289,16 @@ class GossipShardTest {
         admin.addPeer(CARTS, address, true);
         awaitConverged(ALL, 13);
         await().atMost(TIMEOUT).until(() -> ALL.stream().allMatch(name -> isZero(name, "gossip.awaited")));
+        removed.ifPresent(this::assertAnAdditionThatMeetsItMayBeRepeated);
+    }
+
+    private void assertAnAdditionThatMeetsItMayBeRepeated(HostedShard closed) {
+        ReplicaRoster roster =
+                ((MultiMasterReplica) replica("n3")).group().roster().orElseThrow();
+        assertThatThrownBy(((MultiMasterReplica) closed).group().configure(roster)::join)
+                .cause()
+                .isInstanceOfSatisfying(MembershipException.class, failure -> assertThat(failure.fate())
+                        .isEqualTo(MembershipException.Fate.PASSING));
     }
 
     private boolean isStable(String name) {

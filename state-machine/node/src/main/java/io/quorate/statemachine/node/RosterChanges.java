@@ -301,7 +301,8 @@ final class RosterChanges {
             return;
         }
         try {
-            delete(leaving, after, after.version());
+            // The node may be closing the replica by itself, since it has just heard of the removal.
+            Attempts.unlessAbsent("the replica on " + node, () -> delete(leaving, after, after.version()));
         } catch (AdminException e) {
             progress.accept(
                     "the data of shard " + shard.shard() + " on " + node + " was not deleted: " + e.getMessage());
