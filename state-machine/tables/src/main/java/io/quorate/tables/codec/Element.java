@@ -2,6 +2,33 @@ package io.quorate.tables.codec;
 
 /** Writes and reads the values of one Java type, each as one element of a tuple. Immutable. */
 abstract class Element {
+    /** A value of several elements, which take a nested tuple unless the value is the whole tuple. */
+    abstract static class Nested extends Element {
+        Nested(Shape shape) {
+            super(shape);
+        }
+
+        @Override
+        void write(TupleWriter out, Object value) {
+            writeFlat(out.begin(), value);
+            out.end();
+        }
+
+        @Override
+        Object read(TupleReader in) {
+            in.begin();
+            Object value = readFlat(in);
+            in.end();
+            return value;
+        }
+
+        @Override
+        abstract void writeFlat(TupleWriter out, Object value);
+
+        @Override
+        abstract Object readFlat(TupleReader in);
+    }
+
     final Shape shape;
 
     /** Null if the shape has none. */

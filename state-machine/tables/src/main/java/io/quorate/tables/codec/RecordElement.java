@@ -6,7 +6,7 @@ import java.util.List;
  * A record, as a tuple of its fields. Except in keys, trailing fields that hold their zero are left out, so appending a field does not change
  * the bytes of a record that does not use it. The first field is always written, because it may be read alone for routing.
  */
-final class RecordElement extends Element {
+final class RecordElement extends Element.Nested {
     /** How a record treats its trailing fields. */
     enum Mode {
         /** Writes and expects every field. */
@@ -30,20 +30,6 @@ final class RecordElement extends Element {
         this.mode = mode;
         this.known = shape.fields();
         this.components = components.toArray(Element[]::new);
-    }
-
-    @Override
-    void write(TupleWriter out, Object value) {
-        writeFlat(out.begin(), value);
-        out.end();
-    }
-
-    @Override
-    Object read(TupleReader in) {
-        in.begin();
-        Object value = readFlat(in);
-        in.end();
-        return value;
     }
 
     @Override

@@ -3,7 +3,7 @@ package io.quorate.tables.codec;
 import java.util.Map;
 
 /** One of the permitted records of a sealed interface, as a tuple of its simple name and its fields. */
-final class SealedElement extends Element {
+final class SealedElement extends Element.Nested {
     private final Map<String, Element> cases;
 
     SealedElement(Map<String, Element> cases) {
@@ -11,20 +11,6 @@ final class SealedElement extends Element {
                 .map(each -> new Shape.Field(each.getKey(), each.getValue().shape))
                 .toList()));
         this.cases = Map.copyOf(cases);
-    }
-
-    @Override
-    void write(TupleWriter out, Object value) {
-        writeFlat(out.begin(), value);
-        out.end();
-    }
-
-    @Override
-    Object read(TupleReader in) {
-        in.begin();
-        Object value = readFlat(in);
-        in.end();
-        return value;
     }
 
     @Override
