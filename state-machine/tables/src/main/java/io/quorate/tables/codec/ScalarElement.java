@@ -11,6 +11,9 @@ import java.util.UUID;
 final class ScalarElement extends Element {
     private static final long MAX_NANOS = 999_999_999;
 
+    /** Arithmetic on a decimal takes time and memory in proportion to its scale, which a few bytes of input could make huge. */
+    private static final int MAX_SCALE = 1000;
+
     private final Scalar scalar;
 
     ScalarElement(Scalar scalar) {
@@ -43,7 +46,9 @@ final class ScalarElement extends Element {
             case INSTANT -> pair(out.begin().integer(((Instant) value).getEpochSecond()), ((Instant) value).getNano());
             case DURATION -> pair(out.begin().integer(((Duration) value).getSeconds()), ((Duration) value).getNano());
             case DECIMAL ->
-                pair(out.begin().integer(((BigDecimal) value).unscaledValue()), ((BigDecimal) value).scale());
+                pair(
+                        out.begin().integer(((BigDecimal) value).unscaledValue()),
+                        checkedScale(((BigDecimal) value).scale()));
             case VOID -> out.nil();
         };
     }
@@ -80,10 +85,18 @@ final class ScalarElement extends Element {
                                 in.integer(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
                                 in.integer(0, MAX_NANOS));
                     case DURATION -> Duration.ofSeconds(in.integer(), in.integer(0, MAX_NANOS));
-                    default -> new BigDecimal(in.bigInteger(), readInt(in));
+                    default -> new BigDecimal(in.bigInteger(), checkedScale(readInt(in)));
                 };
         in.end();
         return value;
+    }
+
+    private static int checkedScale(int scale) {
+        if (scale < -MAX_SCALE || scale > MAX_SCALE) {
+            throw new CodecException(
+                    "the scale of the decimal is " + scale + ", and must be from -" + MAX_SCALE + " to " + MAX_SCALE);
+        }
+        return scale;
     }
 
     private static int readInt(TupleReader in) {

@@ -123,6 +123,22 @@ class CodecTest {
 
     record Priced(BigDecimal price) {}
 
+    @Test
+    void aDecimalWithAHugeScaleIsNeitherWrittenNorRead() {
+        Codec<Priced> codec = Codecs.NEWEST.of(Priced.class);
+        Priced tiny = new Priced(new BigDecimal("1E-1000"));
+        Bytes huge =
+                new TupleWriter().begin().integer(1).integer(-999_999_999).end().toBytes();
+
+        assertThat(codec.decode(codec.encode(tiny))).isEqualTo(tiny);
+        assertThatThrownBy(() -> codec.encode(new Priced(new BigDecimal("1E-1001"))))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("the scale of the decimal is 1001, and must be from -1000 to 1000");
+        assertThatThrownBy(() -> codec.decode(huge))
+                .isInstanceOf(CodecException.class)
+                .hasMessageContaining("-999999999");
+    }
+
     record Twice(Optional<Optional<String>> text) {}
 
     @Test
