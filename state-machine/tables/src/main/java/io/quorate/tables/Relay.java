@@ -10,6 +10,7 @@ import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,7 +53,7 @@ final class Relay<E extends Record> {
     /** Passes once over all pending events. */
     long deliver() {
         long delivered = 0;
-        Optional<RuntimeException> failure = Optional.empty();
+        Optional<Throwable> failure = Optional.empty();
         Optional<String> failedKey = Optional.empty();
         Optional<Bytes> after = Optional.empty();
         do {
@@ -67,7 +68,7 @@ final class Relay<E extends Record> {
                 try {
                     receiver.accept(new Event<>(key, id.integer(), (int) id.integer(), decoder.apply(row.row())));
                     accepted.add(row.key());
-                } catch (RuntimeException e) {
+                } catch (Exception | Error e) { // A receiver in another JVM language can throw checked exceptions.
                     failedKey = Optional.of(key);
                     failure = failure.or(() -> Optional.of(e));
                 }
@@ -77,7 +78,12 @@ final class Relay<E extends Record> {
             after = page.next();
         } while (after.isPresent() && !stopped);
         if (failure.isPresent()) {
-            throw failure.get();
+            if (failure.get() instanceof Error error) {
+                throw error;
+            }
+            throw failure.get() instanceof RuntimeException unchecked
+                    ? unchecked
+                    : new UndeclaredThrowableException(failure.get());
         }
         return delivered;
     }

@@ -14,6 +14,8 @@ import io.quorate.tests.tables.Library.Announce;
 import io.quorate.tests.tables.Library.Notice;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import java.io.Closeable;
+import java.io.IOException;
+import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -22,6 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class OutboxTest {
     private final ShardDriver shard = ShardDriver.of(Library::new, 1);
@@ -74,6 +78,27 @@ class OutboxTest {
                 .hasMessage("the mail server is down");
         assertThat(accepted).containsExactly("0", "1", "other");
         assertThat(deliver(library)).extracting(event -> event.value().text()).isEqualTo(numbers(2, 600));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aCheckedExceptionOrAnErrorHoldsBackOnlyItsKey(boolean checked) {
+        Throwable failure = checked ? new IOException("no mail server") : new NoClassDefFoundError("Mailer");
+        List.of("a", "b", "c").forEach(branch -> library.call(new Announce(branch, List.of("text"))));
+
+        assertThatThrownBy(() -> library.deliver(NOTICES, event -> {
+                    if (event.key().equals("b")) {
+                        OutboxTest.<RuntimeException>throwUndeclared(failure);
+                    }
+                }))
+                .isInstanceOf(checked ? UndeclaredThrowableException.class : NoClassDefFoundError.class)
+                .hasStackTraceContaining(failure.getMessage());
+        assertThat(deliver(library)).extracting(Event::key).containsExactly("b");
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T extends Throwable> void throwUndeclared(Throwable failure) throws T {
+        throw (T) failure;
     }
 
     @Test
