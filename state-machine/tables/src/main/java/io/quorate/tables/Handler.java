@@ -6,6 +6,7 @@ import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -95,6 +96,13 @@ final class Handler<Q, R> {
         TupleWriter out = new TupleWriter().string(name);
         requests.write(out, type().cast(request));
         return out.toBytes();
+    }
+
+    /** Returns the routing key of an encoded request. */
+    static Bytes routingKeyOf(Bytes request) {
+        TupleReader in = new TupleReader(request);
+        in.skip();
+        return RoutingKeys.of(request, in.position());
     }
 
     /** @param in has passed the name */

@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 
@@ -71,6 +72,13 @@ public final class Range<R extends Record> {
     /** Selects the same rows in the opposite order. */
     public Range<R> reversed() {
         return with(span.reversed());
+    }
+
+    /** Returns the routing key of all its rows, if {@code where} has fixed that. */
+    Optional<Bytes> routingKey() {
+        boolean fixesIt = fixedFields > 0
+                && fields().names().get(0).equals(table.fields.names().get(0));
+        return fixesIt ? Optional.of(RoutingKeys.of(fixed, span.prefix().length())) : Optional.empty();
     }
 
     private KeyFields<R> fields() {

@@ -261,7 +261,7 @@ public final class Schema {
             return writer(type, Kind.COMMAND, handler);
         }
 
-        /** Adds a command that only a {@linkplain Writes#schedule timer} sends, and no client. If it is refused, it is not repeated. */
+        /** Adds a command that only a {@linkplain Writes#schedule timer} sends, and no client. If its handler refuses it, it is not repeated. */
         public <R, Q extends Record & Request<R>> Builder timer(Class<Q> type, BiFunction<Q, Writes, R> handler) {
             return writer(type, Kind.TIMER, handler);
         }

@@ -30,7 +30,11 @@ record StoredTable<R extends Record>(
         try {
             return rows.decode(value);
         } catch (CodecException e) {
-            throw new IllegalStateException("a row of " + table + " cannot be read: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "a row of " + table + " cannot be read: " + Refusal.reasonOf(e) + ". Start a build whose "
+                            + table.rowType.getSimpleName()
+                            + " accepts every stored row, also one in which an added field is empty or zero",
+                    e);
         }
     }
 

@@ -8,8 +8,6 @@ import io.quorate.statemachine.client.TypedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.Handler.Kind;
-import io.quorate.tables.codec.TupleReader;
-import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -198,11 +196,7 @@ public final class TableClient {
         }
 
         ShardClient shard() {
-            return shards.at(() -> {
-                TupleReader in = new TupleReader(bytes);
-                in.skip();
-                return schema.routingKeys(RoutingKeys.of(bytes, in.position()), request);
-            });
+            return shards.at(() -> schema.routingKeys(Handler.routingKeyOf(bytes), request));
         }
 
         R result(ShardClient shard, AppendOutcome outcome) {

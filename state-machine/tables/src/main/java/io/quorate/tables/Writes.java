@@ -24,6 +24,9 @@ import java.util.random.RandomGenerator;
 public final class Writes extends Reads {
     private static final Duration LONGEST_DELAY = Duration.ofDays(1_000_000);
 
+    /** How long a timer waits before it tries an index again. It is part of every apply function, and must not change. */
+    private static final long UNREADY_DELAY_MILLIS = 10_000;
+
     private final LogEntry entry;
     private final StateTransaction transaction;
     private RandomGenerator random;
@@ -41,10 +44,26 @@ public final class Writes extends Reads {
      * @throws Refusal if another row has the same values in a unique index
      */
     public <R extends Record> R put(Table<?, R> table, R row) {
+        return write(table, row, true);
+    }
+
+    /**
+     * Inserts a row, and returns the argument.
+     *
+     * @throws Refusal if a row has the same key, or the same values in a unique index
+     */
+    public <R extends Record> R insert(Table<?, R> table, R row) {
+        return write(table, row, false);
+    }
+
+    private <R extends Record> R write(Table<?, R> table, R row, boolean replaces) {
         StoredTable<R> stored = writable(table);
         Bytes value = stored.encode(row);
         Bytes key = table.fields.keyOf(table.prefix, row);
         ownedRoutingKey(key, table.prefix);
+        if (!replaces && transaction.get(key).isPresent()) {
+            throw new Refusal(table + " already has a row with this key");
+        }
         stored.put(transaction, key, row, value);
         return row;
     }
@@ -61,10 +80,10 @@ public final class Writes extends Reads {
 
     /**
      * Sets a row's timer, and replaces an earlier one. After the delay the shard applies the request once, unless the timer was cancelled or
-     * the row deleted. The timer may be late, but is never early.
+     * the row deleted. The timer may be late, but is never early. If its handler needs an index that is not ready, it waits for that.
      *
      * @param request one that the schema declares as a {@linkplain Schema.Builder#timer timer}, with the row's routing key
-     * @throws Refusal if the row does not exist, so put it first; or if the request takes more than about 200 KiB
+     * @throws Refusal if the row does not exist, so put it first; or if the request has another routing key, or takes more than about 200 KiB
      */
     public <K extends Record> void schedule(Table<K, ?> table, K key, Duration delay, Request<?> request) {
         writable(table);
@@ -77,6 +96,9 @@ public final class Writes extends Reads {
         Bytes command = encoded("timer " + handler.name(), () -> handler.encode(request));
         if (transaction.get(id).isEmpty()) {
             throw new Refusal("a timer needs its row in " + table);
+        } else if (!Handler.routingKeyOf(command).equals(routingKey)) {
+            throw new Refusal(
+                    "the first field of " + handler.name() + " must be the routing key of its row in " + table);
         } else if (delay.compareTo(LONGEST_DELAY) > 0) {
             throw new Refusal("the delay of a timer exceeds " + LONGEST_DELAY.toDays() + " days");
         } else if ((long) id.length() + command.length() + routingKey.length() > Timers.MAX_BYTES) {
@@ -110,7 +132,8 @@ public final class Writes extends Reads {
 
     /**
      * Returns this command's revision, which is higher than that of any earlier command for the same routing key. It suits a row's version,
-     * or a generated id beside the routing key. Another shard may use the same number.
+     * or a generated id beside the routing key. Another shard may use the same number, and so may an imported row, so store a row with
+     * such an id by {@link #insert}.
      */
     public long revision() {
         return transaction.revisionOf(entry);
@@ -133,13 +156,20 @@ public final class Writes extends Reads {
         return true;
     }
 
-    /** A refusal would differ from the result of a replica that has the older build. */
     @Override
     void checkReadable(Range<?> range) {
         if (range.index.isPresent() && !layout.has(range.index.get())) {
+            // A refusal would differ from the result of a replica that has the older build.
             throw layout.lacks(range.index.get());
         }
-        super.checkReadable(range);
+        range.routingKey().ifPresent(this::mayRead);
+        try {
+            super.checkReadable(range);
+        } catch (Refusal unready) {
+            // A client can try again, but a timer would be lost.
+            transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);
+            throw unready;
+        }
     }
 
     private Bytes ownedRoutingKey(Bytes key, Bytes prefix) {

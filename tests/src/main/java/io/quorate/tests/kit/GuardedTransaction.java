@@ -113,4 +113,9 @@ final class GuardedTransaction implements StateTransaction, Timers {
     public boolean cancel(Bytes id) {
         return checked("cancel").timers().cancel(id);
     }
+
+    @Override
+    public void repeatIfRefused(long dueMillis) {
+        checked("repeatIfRefused").timers().repeatIfRefused(dueMillis);
+    }
 }

@@ -32,4 +32,10 @@ public interface Timers {
 
     /** Cancels a timer, even if it is due already. Returns false if no timer with this id is pending. */
     boolean cancel(Bytes id);
+
+    /**
+     * Schedules the timer that has appended this entry again, if {@code apply} then refuses the entry. Use it where the reason for the refusal
+     * will pass. It has no effect on an entry that a client has appended.
+     */
+    default void repeatIfRefused(long dueMillis) {}
 }

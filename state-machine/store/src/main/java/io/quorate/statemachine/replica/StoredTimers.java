@@ -23,6 +23,7 @@ import io.quorate.wal.ship.Inheritance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /**
@@ -59,6 +60,9 @@ public final class StoredTimers implements Timers {
         }
     }
 
+    /** The timer that has appended the entry being applied. */
+    private record Fired(Bytes id, Bytes routingKey) {}
+
     private final StateStore store;
     private final AgreedVersions versions;
     private BatchTransaction rows;
@@ -66,6 +70,8 @@ public final class StoredTimers implements Timers {
     private long pending;
     private long serial;
     private boolean changed;
+    private Optional<Fired> fired = Optional.empty();
+    private OptionalLong repeatAtMillis = OptionalLong.empty();
 
     /** Invariant: no timer is due earlier. It is exact after {@link #begin}. */
     private long nextDueMillis;
@@ -161,11 +167,15 @@ public final class StoredTimers implements Timers {
 
     /** Removes the timer that an entry fires, if any. It stays removed if the entry is refused or skipped. */
     void consume(LogEntry entry) {
+        fired = Optional.empty();
+        repeatAtMillis = OptionalLong.empty();
         if (entry.record().isConditional()) {
-            entry.record()
+            fired = entry.record()
                     .timer()
                     .flatMap(timer -> rows.get(key(BY_TIME, timer)))
-                    .ifPresent(row -> cancel(new Decoder("timer", row).bytes32()));
+                    .map(row -> new Decoder("timer", row).bytes32())
+                    .map(id -> new Fired(id, routingKey(rows, id)));
+            fired.ifPresent(timer -> cancel(timer.id()));
         }
     }
 
@@ -207,6 +217,13 @@ public final class StoredTimers implements Timers {
             firstWasRemoved |= serial != serialBefore;
             pending = pendingBefore;
             serial = serialBefore;
+            if (fired.isPresent() && repeatAtMillis.isPresent()) {
+                schedule(
+                        fired.get().id(),
+                        repeatAtMillis.getAsLong(),
+                        entry.payload(),
+                        fired.get().routingKey());
+            }
         }
         return result;
     }
@@ -247,6 +264,11 @@ public final class StoredTimers implements Timers {
         nextDueMillis = Math.min(nextDueMillis, due);
         pending++;
         changed = true;
+    }
+
+    @Override
+    public void repeatIfRefused(long dueMillis) {
+        repeatAtMillis = OptionalLong.of(dueMillis);
     }
 
     @Override
