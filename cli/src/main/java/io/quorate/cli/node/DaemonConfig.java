@@ -133,7 +133,7 @@ public record DaemonConfig(
         }
     }
 
-    /** True if whoever reaches it may administer it, and beyond this machine. */
+    /** True if any caller may administer it, and beyond this machine. */
     boolean servesAnybody() {
         return tls.isPresent() && !tls.get().mutual() && !listen.isLoopback();
     }
@@ -143,8 +143,8 @@ public record DaemonConfig(
         if (!address.isLoopback()) {
             throw new IllegalArgumentException(
                     address + " can be reached from other machines, and with 'tls.mutual: false'"
-                            + " whoever reaches it may administer the cluster and speak as one of its nodes: leave out 'tls.mutual',"
-                            + " listen on 127.0.0.1, or say 'tls.allowAnybody: true' where the network lets nobody else in");
+                            + " any caller may administer the cluster and speak as one of its nodes: leave out 'tls.mutual',"
+                            + " listen on 127.0.0.1, or say 'tls.allowAnybody: true' if the network admits only trusted callers");
         }
         return address;
     }

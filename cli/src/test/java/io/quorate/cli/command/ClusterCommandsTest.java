@@ -106,7 +106,7 @@ class ClusterCommandsTest {
     void nothingIsSkippedWithoutConfirmationNorWhereNobodyIsParked() throws IOException {
         assertFails(ExitCode.USAGE, "repeat with --yes", "shards skip orders --lsn 1000000");
         assertFails(
-                ExitCode.REFUSED, "no replica is parked at entry 1000000", "shards skip orders --lsn 1000000 --yes");
+                ExitCode.REFUSED, "no replica is halted at entry 1000000", "shards skip orders --lsn 1000000 --yes");
         assertFails(ExitCode.REFUSED, "none of its own entries", "shards skip meta --lsn 5 --yes");
         assertFails(ExitCode.NOT_FOUND, "no shard 'never'", "shards skip never --lsn 5 --yes");
         run("kv", "put", "orders", "after", "all");
@@ -114,7 +114,7 @@ class ClusterCommandsTest {
                 .path("lsn")
                 .asLong());
         assertFails(
-                ExitCode.REFUSED, "no replica is parked at entry " + lsn, "shards skip orders --lsn " + lsn + " --yes");
+                ExitCode.REFUSED, "no replica is halted at entry " + lsn, "shards skip orders --lsn " + lsn + " --yes");
     }
 
     @Test
@@ -166,7 +166,7 @@ class ClusterCommandsTest {
         CommandRun removed = run("shards", "remove", "brief", "--yes");
         assertThat(removed.status()).as(removed.toString()).isZero();
         assertThat(removed.err())
-                .contains("shard brief (application kv, on n1, n2) is lost for good, with its log and state");
+                .contains("shard brief (application kv, on n1, n2) is deleted permanently, with its log and state");
         assertThat(run("shards", "list").out()).doesNotContain("brief");
         assertThat(run("shards", "remove", "brief", "--yes").status())
                 .as("again")

@@ -65,7 +65,7 @@ class NodesCommandTest {
         assertThat(run(ExitCode.OK, "peers remove orders n4").err()).contains("node n4 is no member of shard orders");
         assertThat(node("n4").path("shards")).isEmpty();
         assertThat(run(ExitCode.USAGE, "nodes remove n4").err())
-                .contains("n4.", "removed for good", "repeat with --yes");
+                .contains("n4.", "removed permanently", "repeat with --yes");
 
         assertThat(run(ExitCode.OK, "nodes remove n4 --yes").out()).contains("node n4 is removed from the cluster");
         assertThat(run(ExitCode.OK, "nodes remove n4").err()).contains("was removed already");

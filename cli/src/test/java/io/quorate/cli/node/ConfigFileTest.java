@@ -306,8 +306,7 @@ class ConfigFileTest {
         String open = GOOD.replace("127.0.0.1:7001", "0.0.0.0:7001") + "advertise: 192.0.2.1:7001\n";
         String tls = "tls: {certificate: n1.crt, key: n1.key, ca: n1.crt, mutual: false%s}\n";
         assertProblem(open + tls.formatted(""), 2, "say 'tls.allowAnybody: true'");
-        assertProblem(
-                open + tls.formatted(", allowAnybody: false"), 2, "whoever reaches it may administer the cluster");
+        assertProblem(open + tls.formatted(", allowAnybody: false"), 2, "any caller may administer the cluster");
         assertProblem(GOOD + tls.formatted(", allowAnybody: perhaps"), 4, "neither true nor false");
         assertThat(parse(GOOD + tls.formatted("")).servesAnybody()).isFalse();
         assertThat(parse(open + tls.formatted(", allowAnybody: true")).servesAnybody())

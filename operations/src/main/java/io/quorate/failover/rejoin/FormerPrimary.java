@@ -218,7 +218,8 @@ final class FormerPrimary {
 
     /** Writes what {@code quorate salvage read} would. */
     private void writeState(OutputStream out, RejoinListener listener) throws IOException {
-        listener.note("the log does not reach back to the fork, so all keys of the shard are saved");
+        listener.note(
+                "the log does not reach back to where it diverged from the new primary's, so all keys of the shard are saved");
         ClusterSalvage salvage = new ClusterSalvage(NodeModules.calls(admin), listener::progress);
         SetAsideReplica copy = cluster.setAside(leader, "'quorate standby rejoin' copied it");
         try {

@@ -111,10 +111,10 @@ final class MetricHelp {
             Map.entry("quorate_slots", "Replication slots of the shard."),
             Map.entry(
                     "quorate_slots_invalidated",
-                    "Replication slots that held back too much, and keep no log any more."),
+                    "Replication slots that were invalidated, and no longer retain any log."),
             Map.entry("quorate_slot_lag_entries", "Entries that the slowest replication slot has not confirmed."),
             Map.entry("quorate_slot_fsync_seconds", "fsyncs of the committed log that is kept for replication slots."),
-            Map.entry("quorate_slot_held_bytes", "Log that the greediest replication slot holds back on this node."),
+            Map.entry("quorate_slot_held_bytes", "The most log that one replication slot retains on this node."),
             Map.entry(
                     "quorate_standby_answer_seconds",
                     "Until a standby had what it was sent on the disks of a majority."),

@@ -163,7 +163,7 @@ class FoundingTest {
             cluster.start("n2");
             assertThatThrownBy(() -> cluster.host("n2").found(shard))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("no member of shard s1");
+                    .hasMessageContaining("not a member of shard s1");
         }
     }
 }

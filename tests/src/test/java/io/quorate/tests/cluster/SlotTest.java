@@ -199,7 +199,7 @@ class SlotTest {
                 });
                 assertThat(((Number) invalidated.getValue()).longValue()).isOne();
                 assertThat(lines.all())
-                        .anyMatch(line -> line.matches("WARN .*slot greedy holds back .* it is invalidated.*"));
+                        .anyMatch(line -> line.matches("WARN .*slot greedy retains .* it is invalidated.*"));
                 load.stop();
                 assertThat(load.unacknowledged()).isEmpty();
             }

@@ -117,7 +117,8 @@ class StandbyFaultsTest extends StandbyPair {
             assertThat(append("behind it", IN_VAIN).missing()).containsExactly("standby " + SLOT);
 
             awaitProblem("the logs differ");
-            assertThat(lines.all()).anyMatch(line -> line.matches("ERROR .*sent no more.*the logs differ"));
+            assertThat(lines.all())
+                    .anyMatch(line -> line.matches("ERROR .*shipping to the standby has stopped.*the logs differ"));
         }
         long batches = wire.batches();
         primary.shipping().demote(Optional.empty(), PATIENCE).join();

@@ -93,7 +93,7 @@ class WatchedChannelTest {
                 .withThrowableOfType(ExecutionException.class)
                 .withMessageContaining("UNAVAILABLE")
                 .havingRootCause()
-                .withMessage("the connection has fallen silent");
+                .withMessage("the other end of the connection has stopped answering");
         assertAnswered(call(2), 2);
     }
 

@@ -86,7 +86,7 @@ class RebuiltNodeTest {
                         .isInstanceOfSatisfying(AdminException.class, refused -> {
                             assertThat(refused.error()).isEqualTo("EARLIER_LIFE");
                             assertThat(refused.getMessage())
-                                    .contains("earlier life of its disk", before.toString(), "peers remove");
+                                    .contains("earlier incarnation", before.toString(), "peers remove");
                         });
                 assertThat(admin.leader(SHARD).path("peers").findValuesAsText("id"))
                         .contains(before.toString())

@@ -69,7 +69,7 @@ class SkipEntryTest extends PoisonedShard {
             for (String node : List.of("n1", "n2", "n3")) {
                 awaitParkedAt(node, poison);
             }
-            assertRefused(admin, poison.next(), "no replica is parked at entry " + poison.next());
+            assertRefused(admin, poison.next(), "no replica is halted at entry " + poison.next());
             nodes.stop("n3");
             assertRefused(admin, poison, "n3.", "does not answer");
             nodes.start("n3");
@@ -195,7 +195,7 @@ class SkipEntryTest extends PoisonedShard {
                 QuorateClient client = nodes.client()) {
             Lsn last = commit(client.shard(SHARD), "good");
             Lsn mistyped = new Lsn(last.value() + 2);
-            assertRefused(admin, mistyped, "no replica is parked at entry " + mistyped, "n2 is not parked");
+            assertRefused(admin, mistyped, "no replica is halted at entry " + mistyped, "n2 is not halted");
             for (String node : List.of("n1", "n2", "n3")) {
                 UUID group = replica(node).descriptor().groupId();
                 assertThat(nodes.host(node).entryMarks(group)).isEmpty();

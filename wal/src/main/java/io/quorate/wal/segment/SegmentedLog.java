@@ -92,7 +92,7 @@ public final class SegmentedLog implements Closeable {
                     opened.contents().summary().end(),
                     what,
                     what
-                            + ". Restore them, or run 'quorate wal repair', which begins the log anew behind the checkpoint",
+                            + ". Restore them, or run 'quorate wal repair', which starts an empty log after the checkpoint",
                     null);
         }
         return new SegmentedLog(directory, identity, limits, opened, checkpoint, background);

@@ -146,7 +146,7 @@ public final class FailoverCommand extends CommandGroup {
 
     @Command(
             name = "status",
-            description = "Shows the policy, what failover is doing, and what holds it back.",
+            description = "Shows the policy, what failover is doing, and what blocks it.",
             footer = "  quorate failover status --json")
     static final class Status extends Subcommand {
         @Override

@@ -249,7 +249,7 @@ public final class NodesCommand extends CommandGroup {
                                     confirmed,
                                     "node " + known.peer() + " at "
                                             + known.address()
-                                            + " is removed for good: what is on its disk will never be used again");
+                                            + " is removed permanently: what is on its disk will never be used again");
                 }
                 return admin.typed().removeNode(node);
             });

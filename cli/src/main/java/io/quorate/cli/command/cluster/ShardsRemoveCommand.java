@@ -95,7 +95,7 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
         descriptor.peers().forEach(peer -> nodes.add(peer.id().node().value()));
         return "shard " + shard + " (application "
                 + descriptor.application() + ", on "
-                + String.join(", ", nodes) + ") is lost for good, with its log and state"
+                + String.join(", ", nodes) + ") is deleted permanently, with its log and state"
                 + (lastLsn.isPresent() ? ", up to lsn " + lastLsn.getAsLong() : "");
     }
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Makes all replicas of a shard skip one entry that their application cannot apply.",
             "",
-            "A replica whose apply function throws halts (is 'parked') at that entry, and 'quorate status' shows its"
+            "A replica whose apply function throws halts at that entry, and 'quorate status' shows its"
                     + " LSN. If you can, fix the application and restart. Otherwise this command lets the shard continue: the"
                     + " entry keeps its LSN, its writer is told that it was skipped, and the state does not change.",
             "",

@@ -44,9 +44,9 @@ public final class SlotsCommand extends CommandGroup {
     @Command(
             name = "list",
             description = {
-                "Lists the slots of a shard: what each has confirmed, how far it lags, and how much log it holds back on the leader.",
+                "Lists the slots of a shard: what each has confirmed, how far it lags, and how much log it retains on the leader.",
                 "",
-                "The log is removed in whole segments, so that a slot may hold back some more than it needs."
+                "The log is removed in whole segments, so a slot may retain more than it needs."
             },
             footer = "  quorate slots list orders")
     static final class ListSlots extends OnOneShard implements Runnable {
@@ -57,7 +57,7 @@ public final class SlotsCommand extends CommandGroup {
             for (SlotInfo slot : slots) {
                 text.append(String.format(
                         Locale.ROOT,
-                        "%-20s %-12s confirmed %d, %s behind, holds back %d bytes%s%n",
+                        "%-20s %-12s confirmed %d, %s behind, retains %d bytes%s%n",
                         slot.name(),
                         slot.condition(),
                         slot.confirmed(),
@@ -162,7 +162,7 @@ public final class SlotsCommand extends CommandGroup {
     /** Pauses. */
     @Command(
             name = "pause",
-            description = "Stops all reading from a slot; the log is held back as before.",
+            description = "Stops all reading from a slot; the slot still retains the log.",
             footer = "  quorate slots pause orders billing")
     static final class Pause extends OnOneSlot {
         @Override

@@ -225,7 +225,7 @@ public final class StandbyCommand extends CommandGroup {
                     .orElse("");
             return String.format(
                     Locale.ROOT,
-                    "%-20s %s%s%s, keeps back %d bytes of log; at %s%s",
+                    "%-20s %s%s%s, retains %d bytes of log; at %s%s",
                     slot.name(),
                     how,
                     lag,

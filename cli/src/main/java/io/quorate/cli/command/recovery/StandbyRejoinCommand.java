@@ -124,7 +124,7 @@ final class StandbyRejoinCommand extends OnOneShard implements Runnable {
 
         @Override
         public void confirm() {
-            Confirmation.of(output()).require(confirmed, "shard " + shard() + " is made anew as a standby");
+            Confirmation.of(output()).require(confirmed, "shard " + shard() + " is recreated as a standby");
         }
     }
 }

@@ -343,14 +343,14 @@ final class NodeConnection extends ClientCall.Listener<WireMessage> implements C
     void tick(long now) {
         Liveness.Verdict verdict = liveness.check(now);
         if (verdict == Liveness.Verdict.DEAD) {
-            lose("node " + address + (isUp() ? " is silent" : " cannot be reached in time"));
+            lose("node " + address + (isUp() ? " has stopped answering" : " cannot be reached in time"));
             return;
         }
         boolean overdue = verdict == Liveness.Verdict.OVERDUE;
         if (overdue) {
             loop.unanswered(
                     address,
-                    "node " + address + " accepts connections but is silent, so it may be overloaded or paused",
+                    "node " + address + " accepts connections but does not answer, so it may be overloaded or paused",
                     inFlight.abandon());
         }
         // The transport checks a client's connection only after a write, so an overdue one gets further pings.

@@ -186,7 +186,7 @@ public sealed interface ServerResponse {
         public Location {
             checkRun(id, 1);
             if (self.isPresent() != life.isPresent()) {
-                throw new IllegalArgumentException("location by " + self + " of the life " + life);
+                throw new IllegalArgumentException("location by " + self + " of the group " + life);
             }
             if (Objects.requireNonNull(ordering, "ordering") == Ordering.PER_ORIGIN && self.isEmpty()) {
                 throw new IllegalArgumentException("location of a multi-master shard by a node that does not serve it");

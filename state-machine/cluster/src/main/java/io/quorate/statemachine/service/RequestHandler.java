@@ -248,7 +248,7 @@ final class RequestHandler {
             return new Target(
                     Optional.empty(),
                     RejectReason.UNKNOWN_SHARD,
-                    "shard " + id + " is another one by now: it was removed and created anew,"
+                    "shard " + id + " has a new generation: it was removed and recreated,"
                             + " or recovered from a lost majority, with group " + present
                             + "; the request is for group " + life.get());
         }

@@ -282,7 +282,7 @@ public final class ArchiveRestore {
             }
             if (!admitted[0]) {
                 throw new IOException("shard " + standby + " ends with entry " + there
-                        + ", which is not in the archive or beyond what was asked for: remove it, and restore anew");
+                        + ", which is not in the archive or beyond what was asked for: remove it, and restore again");
             }
         }
 

@@ -47,7 +47,9 @@ final class ForkFinder {
                 Optional<Bounds> bounds = search(standby, target, address, end);
                 if (bounds.isPresent()) {
                     return narrowed(
-                            bounds.get(), List.of(standby), "one of the logs no longer has the entries at the fork");
+                            bounds.get(),
+                            List.of(standby),
+                            "one of the logs no longer has the entries where they diverge");
                 }
             }
         }
@@ -57,7 +59,7 @@ final class ForkFinder {
                 .findFirst()
                 .orElse(Optional.empty()));
         if (elsewhere.isPresent()) {
-            return narrowed(elsewhere.get(), standbys, "one of the logs no longer has the entries at the fork");
+            return narrowed(elsewhere.get(), standbys, "one of the logs no longer has the entries where they diverge");
         }
         return narrowed(
                 new Bounds(Lsn.ZERO, end),

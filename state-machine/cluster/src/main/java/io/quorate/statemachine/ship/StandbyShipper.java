@@ -447,7 +447,10 @@ final class StandbyShipper extends RetryingSender {
                 && diverged.isEmpty()
                 && answer.refusal().equals(Optional.of(RejectReason.OTHER_HISTORY))) {
             diverged = Optional.of(answer);
-            log.error("[{}] the standby is sent no more until it is made anew: {}", source.name(), answer.message());
+            log.error(
+                    "[{}] shipping to the standby has stopped until it is recreated: {}",
+                    source.name(),
+                    answer.message());
         }
     }
 

@@ -428,7 +428,7 @@ public final class ClusterTopology {
                     "INCOMPLETE",
                     "shard " + gainer + " was promoted before it had the last " + missing + " entries of " + loser
                             + "; let that take writes again ('quorate standby promote " + loser
-                            + "'), and make all of its copies anew");
+                            + "'), and recreate all of its copies");
         }
     }
 }

@@ -238,7 +238,7 @@ final class PeerAdmission {
             throw new AdminException(
                     AdminProtocol.EARLIER_LIFE,
                     "node " + peer.id().node() + " is a member of shard " + shard + " as "
-                            + member.id() + ", an earlier life of its disk, and is " + peer.id()
+                            + member.id() + ", an earlier incarnation, and is " + peer.id()
                             + " now; take the earlier one out first with 'quorate peers remove'");
         }
         if (!member.address().equals(peer.address())) {

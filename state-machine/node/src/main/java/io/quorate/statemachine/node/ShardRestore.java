@@ -192,7 +192,7 @@ public final class ShardRestore {
         Map<String, String> fingerprints = loadAll(atFirstVersion(record.descriptor()));
         if (Set.copyOf(fingerprints.values()).size() > 1) {
             throw new IOException("the members have come to different states, since the archive changed in between "
-                    + fingerprints + ": remove the shard, and restore anew");
+                    + fingerprints + ": remove the shard, and restore again");
         }
         String chosen = fingerprints.values().iterator().next();
         calls.onMetadata(ShardOps.CHOOSE, new ShardOps.Choose(record.descriptor(), chosen));

@@ -18,7 +18,8 @@ public final class SameShard {
         if (!cluster.find(shard.shard()).groupId().equals(shard.groupId())) {
             throw new AdminException(
                     "UNKNOWN_SHARD",
-                    "shard " + shard.shard() + " was removed with its slots, and another one has its name: begin anew");
+                    "shard " + shard.shard()
+                            + " was removed with its slots, and another one has its name: start again with a new slot");
         }
     }
 }

@@ -112,7 +112,7 @@ public final class Subscription {
         long had = subscriber.position().value();
         if (had > 0 && had < confirmed) {
             throw new IllegalStateException("the subscriber has entries up to " + had + ", and slot " + slot
-                    + " has let those up to " + confirmed + " go: begin anew with a copy of the state");
+                    + " has released those up to " + confirmed + ": start again with a copy of the state");
         }
         long end = publisher.typed().leader(shard).appliedLsn();
         if (had > end) {

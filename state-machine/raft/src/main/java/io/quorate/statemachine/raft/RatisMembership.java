@@ -166,7 +166,7 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         for (Peer member : wanted) {
             if (member.id().node().equals(peer.id().node())) {
                 return refuse("node " + peer.id().node() + " is a member already as " + member.id()
-                        + ", an earlier life of its disk; remove that one first");
+                        + ", an earlier incarnation; remove that one first");
             }
         }
         wanted.add(peer);
@@ -195,8 +195,9 @@ final class RatisMembership implements Membership, Candidacy.Elections {
         if (!view.mayAppend() || !lacking.isEmpty()) {
             return Optional.of(new MembershipException(
                     Fate.PASSING,
-                    "a witness begins where all voters with data are; not known to be there: "
-                            + (lacking.isEmpty() ? view.self() : lacking) + "; remove first who is gone for good"));
+                    "a witness can be added only when all voters with data have caught up; not known to have caught up: "
+                            + (lacking.isEmpty() ? view.self() : lacking)
+                            + "; first remove any voter that is permanently gone"));
         }
         int level = shard.state().facts().versions().featureLevel();
         return level >= VersionSupport.WITNESS

@@ -117,7 +117,7 @@ final class Inbound extends ServerCall.Listener<Frame> {
     /** Closes a stream whose sender has vanished. A live sender pings, and a call has a deadline. */
     void check(TransportLimits limits) {
         if (stream && checks.incrementAndGet() > 2 * TransportLimits.SLOW_PEER_FACTOR * limits.stallChecks()) {
-            close(Status.UNAVAILABLE.withDescription("the sender was silent"));
+            close(Status.UNAVAILABLE.withDescription("the sender has stopped sending"));
         }
     }
 

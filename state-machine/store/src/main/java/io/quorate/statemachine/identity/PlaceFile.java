@@ -35,8 +35,8 @@ final class PlaceFile {
 
     private static final String EXPLANATION = """
             The line above is the inode of this file. In a copy of this directory it is another one, and a node refuses to start there,
-            since two nodes with one identity, or one that has forgotten its votes, lose acknowledged data. Where the file system numbers
-            its files anew at each mount, write 'anywhere' in place of the number.
+            since two nodes with one identity, or one that has forgotten its votes, lose acknowledged data. Where the file system renumbers
+            its files at each mount, write 'anywhere' in place of the number.
             """;
 
     private PlaceFile() {}
@@ -61,7 +61,7 @@ final class PlaceFile {
                             + " here. Start the node on an empty directory: it comes back as a new peer and catches up from"
                             + " the others, of which a majority must be intact. If the original was stopped before it was"
                             + " copied, and never starts again: delete that file and start the node here. If nothing was"
-                            + " copied, the file system numbers its files anew: write '" + ANYWHERE
+                            + " copied, the file system renumbers its files: write '" + ANYWHERE
                             + "' in the first line of that file");
         }
     }

@@ -105,7 +105,7 @@ public final class ChunkFrame {
             throw damaged(
                     file,
                     stripe,
-                    "it is of stripe " + frame.stripe() + " of seat " + seat + ", version " + bytes.longAt(8)
+                    "it is of stripe " + frame.stripe() + " of part " + seat + ", version " + bytes.longAt(8)
                             + ", epoch " + bytes.longAt(16));
         }
         return frame;

@@ -103,7 +103,7 @@ final class ObjectWriter {
             giveUp(draft, targets);
             if (collected) { // nothing is wrong with the nodes
                 throw new RefusedException("object " + draft.name()
-                        + " was not written: another writer began it anew, or it took more than a day");
+                        + " was not written: another writer started writing it, or it took more than a day");
             }
             throw e;
         }

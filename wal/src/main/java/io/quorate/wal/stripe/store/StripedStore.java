@@ -99,7 +99,8 @@ public final class StripedStore {
     public void delete(StripedObject object) throws IOException {
         log.change(new Delete(object.name(), object.version()));
         if (log.find(object.name()).isPresent()) {
-            throw new RefusedException("object " + object.name() + " was written anew meanwhile, and that one stays");
+            throw new RefusedException(
+                    "object " + object.name() + " was rewritten meanwhile, and the new version stays");
         }
     }
 

@@ -296,7 +296,7 @@ final class WriterBacklog {
             end.accept(
                     append,
                     new Indeterminate(
-                            "its writer session expired, or the shard was created anew, and an attempt may have reached the log"));
+                            "its writer session expired, or the shard was recreated, and an attempt may have reached the log"));
         } else {
             orphans.remove(append);
             append.leaveSession();

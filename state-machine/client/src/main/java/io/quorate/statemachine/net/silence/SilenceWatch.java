@@ -127,7 +127,7 @@ public final class SilenceWatch extends ChannelDuplexHandler {
             log.debug("closing the connection to {}, which has fallen silent", remote);
             context.channel().config().setOption(ChannelOption.SO_LINGER, 0);
         }
-        context.fireExceptionCaught(new IOException("the connection has fallen silent"));
+        context.fireExceptionCaught(new IOException("the other end of the connection has stopped answering"));
         context.close();
     }
 }

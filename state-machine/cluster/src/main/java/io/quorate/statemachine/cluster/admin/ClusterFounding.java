@@ -239,7 +239,7 @@ public final class ClusterFounding {
             throw new AdminException(
                     "FOUNDED",
                     members.values().iterator().next() + " are part of cluster "
-                            + members.keySet().iterator().next() + ", which others have founded than " + ids
+                            + members.keySet().iterator().next() + ", whose initial members are not " + ids
                             + ": its metadata shard exists, or is about to, elsewhere. To repeat an 'init', name the same"
                             + " nodes first, with the same number of voters. Nodes that are new, or have lost their disk,"
                             + " become part of that cluster by 'quorate peers add' or 'quorate nodes replace'");

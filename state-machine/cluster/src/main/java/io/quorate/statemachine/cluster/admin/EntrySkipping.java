@@ -131,9 +131,9 @@ public final class EntrySkipping {
                 }
                 others.add(peer.id().node()
                         + parked.parkedLsn()
-                                .map(at -> " is parked at entry " + at + ": "
+                                .map(at -> " is halted at entry " + at + ": "
                                         + parked.cause().orElse(""))
-                                .orElse(" is not parked by its application"));
+                                .orElse(" is not halted by its application"));
             } catch (AdminException e) {
                 others.add(e.getMessage());
             }
@@ -146,7 +146,7 @@ public final class EntrySkipping {
     }
 
     private static String nobodyParked(ShardId shard, Lsn lsn) {
-        return "no replica is parked at entry " + lsn + " of shard " + shard + " by its application";
+        return "no replica is halted at entry " + lsn + " of shard " + shard + " by its application";
     }
 
     /** What the members said. */

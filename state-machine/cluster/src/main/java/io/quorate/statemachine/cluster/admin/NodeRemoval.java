@@ -116,7 +116,7 @@ public final class NodeRemoval {
                     "HOLDS_CHUNKS",
                     "node " + node + " is alive and holds chunks of striped files of " + String.join(", ", having)
                             + "; have them moved first, with 'quorate nodes chunks " + node
-                            + " none', or stop the node, and they are made anew on others some ten minutes later");
+                            + " none', or stop the node, and they are rebuilt on other nodes about ten minutes later");
         }
     }
 

@@ -102,7 +102,7 @@ public final class NodeRegistry {
                 throw new AdminException(
                         "ADDRESS_IN_USE",
                         "address " + address + " is that of " + other.peer()
-                                + "; if that node is gone for good, remove it first" + " with 'quorate nodes remove "
+                                + "; if that node is permanently gone, remove it first with 'quorate nodes remove "
                                 + other.node() + "'");
             }
         }
@@ -116,7 +116,7 @@ public final class NodeRegistry {
                     "the cluster has a node " + peer.node() + " already, " + known.peer() + " at " + known.address()
                             + "; give the one at " + address
                             + " another name and an empty data directory. If the other one is"
-                            + " gone for good, remove it first with 'quorate nodes remove " + peer.node() + "'");
+                            + " permanently gone, remove it first with 'quorate nodes remove " + peer.node() + "'");
         }
     }
 

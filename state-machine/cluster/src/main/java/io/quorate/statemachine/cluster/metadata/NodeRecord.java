@@ -114,7 +114,7 @@ public record NodeRecord(
     /** What a node that was removed is told, and whoever tries to add it. */
     public static String textOfRemoved(PeerId life) {
         return life
-                + " was removed from the cluster with 'quorate nodes remove' or by automatic failover, and this life of its disk does not come back:"
+                + " was removed from the cluster with 'quorate nodes remove' or by automatic failover, and this incarnation cannot rejoin:"
                 + " its chunks of striped files are rebuilt elsewhere. First save any writes that only it has ('quorate salvage list')."
                 + " To bring the machine back, stop the node, empty its data directory, and start"
                 + " it: it is a new peer then, which 'quorate peers add SHARD HOST:PORT' makes a member";

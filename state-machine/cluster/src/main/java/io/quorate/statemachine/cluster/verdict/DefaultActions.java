@@ -47,7 +47,7 @@ final class DefaultActions {
     /** Returns the steps for a node whose calls time out, which they also do if its machine is gone. */
     static List<NextAction> ofLateNode() {
         List<NextAction> steps = new ArrayList<>(ofSlowNodes());
-        steps.add(inspect("If the node stays silent, check whether its machine runs and can be reached."));
+        steps.add(inspect("If the node still does not answer, check whether its machine runs and can be reached."));
         return steps;
     }
 

@@ -85,7 +85,7 @@ public final class StandbyTakeover implements AutoCloseable {
         promoted = shard -> threads.workers().execute(() -> lineage.promotedItself(new HostedView(shard)));
         askPrimary = shard -> lineage.askBeforeTakeover(new HostedView(shard));
         mustYield = shard -> !lineage.neighborsOf(new HostedView(shard)).state().mayPromoteItself();
-        String name = "the look after silent primaries";
+        String name = "the check for primaries that do not answer";
         PeriodicWork.handOff(
                 threads.scheduler(),
                 threads.workers(),

@@ -46,7 +46,7 @@ public final class Campaign {
             return;
         }
         log.info(
-                "[{}] the leader {} has ended, resigned or fallen silent, or is starved of CPU; campaigning",
+                "[{}] the leader {} has ended, resigned or stopped answering, or is starved of CPU; campaigning",
                 view.self(),
                 leader);
         begin(leader, last.get().toProto());

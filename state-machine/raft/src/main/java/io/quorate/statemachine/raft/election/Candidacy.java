@@ -123,7 +123,9 @@ public final class Candidacy {
 
     private void reopenIfStillCandidate() {
         if (elections.isCandidate()) {
-            log.warn("[{}] became a candidate while it must not campaign, and is one for ever: opened anew", shard);
+            log.warn(
+                    "[{}] replica is stuck as a candidate after elections were paused; reopening the Raft group",
+                    shard);
             reopen.run();
         }
     }

@@ -110,7 +110,7 @@ public final class LeadershipTransfer {
                     return fail(
                             silent != null
                                     ? target.id() + " does not answer: " + silent.getMessage()
-                                    : target.id() + " was let in but does not take part yet; try again");
+                                    : target.id() + " was added but does not take part yet; try again");
                 })
                 .thenCompose(next -> next);
     }

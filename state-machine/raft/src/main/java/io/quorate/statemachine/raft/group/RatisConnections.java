@@ -28,7 +28,9 @@ public final class RatisConnections {
             server.get()
                     .getServerRpc()
                     .handleException(
-                            RaftPeerId.valueOf(peer.toString()), new IOException("the connection is made anew"), true);
+                            RaftPeerId.valueOf(peer.toString()),
+                            new IOException("the connection is being reopened"),
+                            true);
         } finally {
             Thread.interrupted();
             if (interrupted) {

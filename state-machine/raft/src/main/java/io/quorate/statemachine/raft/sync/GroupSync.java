@@ -349,7 +349,7 @@ public final class GroupSync {
         if (message instanceof AppendEntriesRequestProto append) {
             if (!rollback.beforeAppend(append, promised.term())) {
                 synchronized (this) {
-                    throw mustReopen("has committed only elections since its log forked from the leader's");
+                    throw mustReopen("has committed only elections since its log diverged from the leader's");
                 }
             }
         } else if (message instanceof InstallSnapshotRequestProto install) {

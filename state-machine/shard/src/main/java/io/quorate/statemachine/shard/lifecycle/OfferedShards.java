@@ -28,11 +28,11 @@ final class OfferedShards {
     static void checkFounder(HostSettings config, ShardDescriptor descriptor) throws IOException {
         if (descriptor.peers().stream().noneMatch(peer -> peer.id().equals(config.self()))) {
             throw new IOException(
-                    config.self() + " is no member of shard " + descriptor.shard() + " and cannot found it");
+                    config.self() + " is not a member of shard " + descriptor.shard() + " and cannot bootstrap it");
         }
         if (descriptor.peers().stream().anyMatch(peer -> !peer.role().holdsData())) {
             throw new IOException(
-                    "shard " + descriptor.shard() + " cannot be founded with a witness; add that afterwards");
+                    "shard " + descriptor.shard() + " cannot be bootstrapped with a witness; add that afterwards");
         }
     }
 

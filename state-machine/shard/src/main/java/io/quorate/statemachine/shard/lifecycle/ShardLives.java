@@ -87,7 +87,7 @@ final class ShardLives {
         @Override
         public void failed(UUID group, String cause, Duration untilNextTry) {
             log.warn(
-                    "[{}/{}] cannot be opened anew, tried again in {} s and then less and less often: {}",
+                    "[{}/{}] cannot be reopened; retrying in {} s, and then at longer intervals: {}",
                     config.self(),
                     nameOf(group),
                     untilNextTry.toSeconds(),
@@ -341,7 +341,7 @@ final class ShardLives {
         ShardFile file = file(group);
         try {
             reopen(file);
-            log.info("[{}/{}] opened anew", config.self(), file.descriptor().shard());
+            log.info("[{}/{}] reopened", config.self(), file.descriptor().shard());
             return Optional.empty();
         } catch (IOException | RuntimeException e) {
             return Optional.of(e.toString());
@@ -407,7 +407,7 @@ final class ShardLives {
         OfferedShards.checkFounder(config, descriptor);
         if (table.stateOf(descriptor).isRemoved()) {
             throw new IOException(config.self() + " was removed from shard " + descriptor.shard() + " generation "
-                    + descriptor.generation() + " and cannot found it again; add it as a peer");
+                    + descriptor.generation() + " and cannot bootstrap it again; add it as a peer");
         }
     }
 
@@ -469,7 +469,7 @@ final class ShardLives {
                 "[{}/{}] {}, group {}",
                 config.self(),
                 descriptor.shard(),
-                file.founds() ? "founded" : "waits to be added",
+                file.founds() ? "bootstrapped" : "waits to be added",
                 group);
     }
 

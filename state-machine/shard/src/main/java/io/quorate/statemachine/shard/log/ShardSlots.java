@@ -98,7 +98,7 @@ public final class ShardSlots {
             boolean greedy = slot.holdsBack() && slot.maxBytes() > 0 && status.heldBytes() > slot.maxBytes();
             if (greedy && ending.add(slot.name())) {
                 log.warn(
-                        "[{}] slot {} holds back {} bytes, more than {}: it is invalidated, its reader must begin anew",
+                        "[{}] slot {} retains {} bytes, more than {}: it is invalidated, and its reader must start again",
                         name,
                         slot.name(),
                         status.heldBytes(),

@@ -242,7 +242,7 @@ public final class LogShipping implements ShardShipping {
                 .map(warning -> new Rejected(
                         RejectReason.INVALID,
                         "standby " + shard.descriptor().shard() + " " + warning
-                                + " in its cluster, and make it anew there ('quorate standby rejoin --drop-files')"));
+                                + " in its cluster, and recreate it there ('quorate standby rejoin --drop-files')"));
     }
 
     /** What is not refused here is logged, and all replicas stop at what they cannot read. */

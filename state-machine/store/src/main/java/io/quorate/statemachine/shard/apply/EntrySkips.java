@@ -74,7 +74,7 @@ public final class EntrySkips {
             boolean stuck = health.isParked();
             throw new SkipRefusedException(
                     "had applied up to index " + appliedBefore + " before its restart, and is at "
-                            + replica.position().index() + (stuck ? ", parked: it may have applied it" : ", replaying"),
+                            + replica.position().index() + (stuck ? ", halted: it may have applied it" : ", replaying"),
                     !stuck);
         }
     }

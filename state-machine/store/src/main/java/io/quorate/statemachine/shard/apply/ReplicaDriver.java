@@ -206,12 +206,13 @@ public final class ReplicaDriver implements GroupListener {
         }
         Lsn lsn = state.stored().lsn();
         health.park(lsn, index, cause);
-        log.error("[{}] parked: cannot apply entry {} behind lsn {}; others go on", name, index, lsn, cause);
+        log.error(
+                "[{}] halted: cannot apply entry {} after lsn {}; other shards keep running", name, index, lsn, cause);
         if (cause instanceof ApplyFailedException || cause instanceof EntryHeldException) {
             try {
                 ledger.parked(state.position().index());
             } catch (IOException e) {
-                log.warn("[{}] cannot note where it parked: after a boot the entry cannot be skipped", name, e);
+                log.warn("[{}] cannot record where it halted: after a reboot the entry cannot be skipped", name, e);
             }
         }
         events.parked();
@@ -416,7 +417,7 @@ public final class ReplicaDriver implements GroupListener {
         Optional<RuntimeException> unusable = state.unusable();
         unusable.ifPresent(e -> {
             health.park(state.position().lsn(), state.position().index() + 1, e);
-            log.error("[{}] parked: {}", name, e.getMessage());
+            log.error("[{}] halted: {}", name, e.getMessage());
         });
         return unusable.isPresent();
     }

@@ -129,7 +129,7 @@ public final class ReplicaHealth {
         }
         logFailure = "the " + engine + " log cannot be written: " + cause
                 + (full
-                        ? "; make room on the disk, the shard is then opened anew by itself"
+                        ? "; make room on the disk, and the shard then reopens by itself"
                         : "; check the disk, then restart the node");
         return first;
     }
