@@ -180,7 +180,8 @@ launch() {
     # Short commands start fastest with the quick compiler only; long-running ones need both compilers.
     case $command in
         node) choose_inlining_options && set -- $unblocked $inlining "$@" ;;
-        bench | backup) ;;
+        bench) case " $* " in *' bench figures '*) choose_inlining_options && set -- $inlining "$@" ;; esac ;;
+        backup) ;;
         *) choose_quick_options && set -- $quick "$@" ;;
     esac
     # The JVM ignores a class archive that another JVM made, and would say so at each command.

@@ -46,6 +46,8 @@ class BenchCompareTest {
                 "compare --node-setting memory=1GiB | --node-setting needs --ledger",
                 "compare --ledger 1MiB --systems raft --node-setting memroy=1GiB | memroy",
                 "compare --ledger 1MiB --distributions , | --distributions",
+                "figures --peer-build . | mvn -Ppeers",
+                "figures --systems , | --systems",
                 "ycsb --systems raft-grpc | raft, paxos or etcd",
                 "ycsb --systems sofajraft | raft, paxos or etcd",
                 "ycsb --workloads , | --workloads",

@@ -40,6 +40,7 @@ class CommandAnswersTest {
             "quorate bench read",
             "quorate bench failover",
             "quorate bench compare",
+            "quorate bench figures",
             "quorate bench ycsb",
             "quorate bench growth",
             "quorate bench idle",

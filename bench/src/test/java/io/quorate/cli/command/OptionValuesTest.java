@@ -152,6 +152,8 @@ class OptionValuesTest {
             Map.entry("--transfers", COUNTS),
             Map.entry("--kills", COUNTS),
             Map.entry("--peer-build", List.of("/no/such/directory", "")),
+            Map.entry("--report-dir", List.of("/no/such/directory", "")),
+            Map.entry("--time-scale", List.of("0", "-1", "x", "")),
             Map.entry("--quorate-jvm-arg", List.of("")),
             Map.entry("--baseline-pack", COUNTS),
             Map.entry("--baseline-clients", COUNTS),

@@ -183,6 +183,8 @@ class LauncherTest {
 
         Files.createDirectories(bin.resolveSibling("lib/server"));
         assertThat(launch("node").out()).contains(limit);
+        assertThat(launch("bench", "figures").out()).contains(limit);
+        assertThat(launch("bench", "compare").out()).contains("-jar").doesNotContain(limit);
         for (String variable : List.of("QUORATE_JAVA_OPTS", "JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS")) {
             for (String value : List.of("-XX:+Inline", "-XX:MaxInlineLevel=9", "-XX:VMOptionsFile=f")) {
                 environment.put(variable, value);

@@ -2,6 +2,7 @@ package io.quorate.cli.bench.report;
 
 import io.quorate.cli.bench.compare.ComparePhase;
 import io.quorate.cli.bench.compare.CompareResult;
+import io.quorate.cli.bench.compare.ComparedSystem;
 import io.quorate.cli.bench.compare.TrialResult;
 import java.util.ArrayList;
 import java.util.List;
@@ -77,14 +78,16 @@ public final class ColdStartPlot {
             double mean = series.subList(start, end).stream().collect(Collectors.averagingLong(Long::longValue));
             points.add(new LineChart.Point(end, mean));
         }
-        String name =
-                switch (trial.system()) {
-                    case RAFT -> "Raft";
-                    case PAXOS -> "Paxos";
-                    case SOFAJRAFT -> "SOFAJRaft";
-                    case ETCD -> "etcd";
-                    case RAFT_GRPC -> "Raft on gRPC";
-                };
-        return new LineChart.Line(name, trial.system().toString(), points);
+        return new LineChart.Line(name(trial.system()), trial.system().toString(), points);
+    }
+
+    static String name(ComparedSystem system) {
+        return switch (system) {
+            case RAFT -> "Raft";
+            case PAXOS -> "Paxos";
+            case SOFAJRAFT -> "SOFAJRaft";
+            case ETCD -> "etcd";
+            case RAFT_GRPC -> "Raft on gRPC";
+        };
     }
 }

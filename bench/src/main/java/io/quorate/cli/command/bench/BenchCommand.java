@@ -36,6 +36,7 @@ import picocli.CommandLine.Mixin;
             BenchCommand.Read.class,
             BenchFailoverCommand.class,
             BenchCompareCommand.class,
+            BenchFiguresCommand.class,
             BenchYcsbCommand.class,
             BenchGrowthCommand.class,
             BenchIdleCommand.class,
