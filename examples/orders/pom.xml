@@ -35,6 +35,7 @@
 
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-tests</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>4.3.0</version><scope>test</scope></dependency>
   </dependencies>
 
   <build>

@@ -1,7 +1,7 @@
 package com.example.orders;
 
+import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
 
 import com.example.orders.Orders.Order;
 import com.example.orders.Orders.OrdersOf;
@@ -9,100 +9,133 @@ import com.example.orders.Orders.PaidSince;
 import com.example.orders.Orders.Pay;
 import com.example.orders.Orders.Payment;
 import com.example.orders.Orders.Place;
-import io.quorate.failover.Failover;
+import com.example.orders.Orders.Status;
 import io.quorate.failover.operations.OperationsAdmin;
 import io.quorate.failover.operations.SplitOptions;
-import io.quorate.statemachine.node.QuorateNode;
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.route.Router;
-import io.quorate.tables.Event;
 import io.quorate.tables.Page;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.TableClient;
-import io.quorate.tests.junit.QuorateCluster;
 import io.quorate.topology.ShardId;
-import io.quorate.topology.route.KeyRanges;
 import io.quorate.wal.log.IdempotencyKey;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the service on three nodes, and takes orders while they lose their leader, split their shard and change their build. */
+/** Runs the service as three processes, and takes orders while their leader is killed, their shard is split and their build is changed. */
 @Tag("integration")
 class OrdersClusterTest {
     private static final ShardId FIRST = new ShardId("orders-1");
     private static final List<String> CUSTOMERS = List.of("ann", "bob", "yan", "zoe");
-    private static final Duration TIMEOUT = Duration.ofSeconds(90);
+    private static final Duration TIMEOUT = Duration.ofSeconds(120);
+    private static final String NEW_BUILD = System.getProperty("java.class.path");
 
-    private final ScheduledExecutorService scheduler = Executors.newScheduledThreadPool(2);
-    private final BlockingQueue<Event<Payment>> events = new LinkedBlockingQueue<>();
     private final List<Order> paid = new ArrayList<>();
 
-    @RegisterExtension
-    private final QuorateCluster cluster = QuorateCluster.of(node -> node.application(OrdersV1::new)
-                    .initialShard(FIRST.value(), "orders")
-                    .initialRoute("orders", new KeyRanges(List.of(new KeyRanges.Range("", "", FIRST)))))
-            .onStart(this::attach);
+    @TempDir
+    private Path directory;
 
+    private ServiceProcesses nodes;
+    private QuorateClient client;
+    private ClusterAdmin admin;
     private TableClient orders;
 
-    private void attach(QuorateNode node) {
-        Failover.start(node); // It also runs splits.
-        node.listenToRoute(
-                "orders", shard -> TableClient.of(Orders.SCHEMA, node.client().shard(shard))
-                        .relayOnLeader(Orders.PAYMENTS, events::add, scheduler));
+    @BeforeEach
+    void connect() {
+        nodes = new ServiceProcesses(directory);
+        client = QuorateClient.create(
+                ClientConfig.of(nodes.addresses().toArray(String[]::new)).withTimeout(TIMEOUT));
+        admin = new ClusterAdmin(nodes.addresses(), Optional.empty(), TIMEOUT, line -> {});
     }
 
     @AfterEach
-    void stopRelays() {
-        scheduler.shutdownNow();
+    void close() {
+        ServiceProcesses.NAMES.forEach(nodes::kill);
+        client.close();
+        admin.close();
     }
 
     @Test
-    void noOrderOrPaymentIsLostThroughAFailoverASplitAndAnUpgrade() throws InterruptedException {
-        Router route = Router.open(cluster.client(), "orders");
+    void noOrderOrPaymentIsLostThroughAKillASplitAndAnUpgrade() throws IOException {
+        String oldBuild = compileFirstVersion() + File.pathSeparator + NEW_BUILD;
+        ServiceProcesses.NAMES.forEach(node -> nodes.start(node, oldBuild));
+        Router route = await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> Router.open(client, "orders"), opened -> true);
         orders = TableClient.of(Orders.SCHEMA, route);
+        sellToEach();
 
-        String leader = cluster.leader(FIRST.value());
-        sellDuring(() -> cluster.stop(leader));
-        cluster.restart(leader);
+        orders.call(new Place("eve", "ice", 200));
+        String leader = admin.typed().leader(FIRST).self().node().value();
+        sellDuring(() -> nodes.kill(leader));
+        nodes.start(leader, oldBuild);
+        awaitAllReplicas(route);
+
+        orders.call(new Place("ted", "ice", 200));
         sellDuring(this::split);
         assertEquals(2, route.shards().size());
-        for (String node : cluster.names()) {
-            sellDuring(() -> cluster.restart(node, Orders::new));
+
+        for (String node : ServiceProcesses.NAMES) {
+            sellDuring(() -> nodes.stop(node));
+            nodes.start(node, NEW_BUILD);
+            awaitAllReplicas(route);
         }
+        assertEquals(List.of(), dated());
         sellDuring(() -> route.shards().forEach(this::upgrade));
 
         for (String customer : CUSTOMERS) {
             assertEquals(paidBy(customer), all(after -> orders.call(new OrdersOf(customer, after))));
         }
-        List<Order> dated = paid.stream()
-                .filter(order -> order.paidAt().isPresent())
-                .sorted(Comparator.comparing((Order order) -> order.paidAt().get())
-                        .thenComparing(Order::customer)
-                        .thenComparing(Order::number))
-                .toList();
         assertEquals(
                 Set.copyOf(CUSTOMERS),
-                Set.copyOf(dated.stream().map(Order::customer).toList()));
-        assertEquals(dated, all(after -> orders.call(new PaidSince(Instant.EPOCH, after))));
-        checkFirstDeliveries();
+                Set.copyOf(dated().stream().map(Order::customer).toList()));
+        assertEquals(dated(), all(after -> orders.call(new PaidSince(Instant.EPOCH, after))));
+        List.of("eve", "ted").forEach(this::awaitExpiry);
+        CUSTOMERS.forEach(this::awaitFirstDeliveries);
+    }
+
+    /** Compiles {@link OrdersV1} under the name of its successor. An order of ice expires after seconds there, so the test can wait for it. */
+    private Path compileFirstVersion() throws IOException {
+        Path classes = Files.createDirectory(directory.resolve("first-version"));
+        Path source = Files.writeString(
+                classes.resolve("Orders.java"),
+                Files.readString(Path.of("src/test/java/com/example/orders/OrdersV1.java"))
+                        .replace("OrdersV1", "Orders")
+                        .replace("ofMinutes(15)", "ofSeconds(place.item().equals(\"ice\") ? 5 : 900)"));
+        String[] arguments = {"-proc:none", "-cp", NEW_BUILD, "-d", classes.toString(), source.toString()};
+        assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
+        return classes;
+    }
+
+    /** Waits until each node runs its replicas of the route's shards, so that another node can stop. */
+    private void awaitAllReplicas(Router route) {
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> admin.typed().status().stream()
+                                .filter(node -> route.shards().stream()
+                                        .allMatch(shard -> node.replica(shard).isPresent()))
+                                .count()
+                        == ServiceProcesses.NAMES.size());
     }
 
     /** Places and pays orders while a change is made, and a few more after it. */
@@ -125,13 +158,13 @@ class OrdersClusterTest {
     }
 
     private void split() {
-        OperationsAdmin operations = OperationsAdmin.of(cluster.admin());
+        OperationsAdmin operations = OperationsAdmin.of(admin);
         SplitOptions atM = new SplitOptions(FIRST, List.of(), Optional.of("m"), Optional.empty(), TIMEOUT.toMillis());
         operations.await(operations.startSplit(atM).id(), line -> {});
     }
 
     private void upgrade(ShardId shard) {
-        cluster.admin().typed().upgradeShard(shard, OptionalInt.of(2), false);
+        admin.typed().upgradeShard(shard, OptionalInt.of(2), false);
     }
 
     private List<Order> paidBy(String customer) {
@@ -159,23 +192,37 @@ class OrdersClusterTest {
         }
     }
 
-    private void checkFirstDeliveries() throws InterruptedException {
-        Set<String> seen = new HashSet<>();
-        List<Payment> first = new ArrayList<>();
-        while (first.size() < paid.size()) {
-            Event<Payment> event = events.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertNotNull(event, "only " + first.size() + " of " + paid.size() + " payments were delivered");
-            if (seen.add(event.id())) {
-                first.add(event.value());
-            }
-        }
-        for (String customer : CUSTOMERS) {
-            assertEquals(
-                    paidBy(customer).stream().map(Order::number).toList(),
-                    first.stream()
-                            .filter(payment -> payment.customer().equals(customer))
-                            .map(Payment::number)
-                            .toList());
-        }
+    /** Returns the orders that have a time of payment, in the order of the index. */
+    private List<Order> dated() {
+        return paid.stream()
+                .filter(order -> order.paidAt().isPresent())
+                .sorted(Comparator.comparing((Order order) -> order.paidAt().get())
+                        .thenComparing(Order::customer)
+                        .thenComparing(Order::number))
+                .toList();
+    }
+
+    private void awaitExpiry(String customer) {
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertEquals(
+                        List.of(Status.EXPIRED),
+                        orders.call(new OrdersOf(customer, Optional.empty()))
+                                .map(Order::status)
+                                .rows()));
+    }
+
+    /** A repeated event is printed as the same line, because it has the same id. */
+    private void awaitFirstDeliveries(String customer) {
+        List<String> expected = paidBy(customer).stream()
+                .map(order -> new Payment(customer, order.number(), order.cents()) + "]")
+                .toList();
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertEquals(
+                        expected,
+                        nodes.printed().stream()
+                                .filter(line -> line.startsWith("Event[key=" + customer + ","))
+                                .distinct()
+                                .map(line -> line.substring(line.indexOf("Payment[")))
+                                .toList()));
     }
 }
