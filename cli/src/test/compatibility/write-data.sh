@@ -4,7 +4,7 @@
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 #
 # A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
-# level 10, 3566c99a the formats that release 0.5 added, and any other those of release 0.6.
+# level 10, 3566c99a the formats that release 0.5 added, level-11 migrations and tables, and any other those of release 0.6.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -23,6 +23,7 @@ case $name in
     *-base | a46c7165) main=WriteData applications=Tally ;;
     70b7030e) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
     3566c99a) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
+    level-11) main=LevelElevenData applications=Shelves && set -- "$@" LevelElevenData Shelves ;;
     *) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
 esac
 for class; do
@@ -37,14 +38,17 @@ tests=$here/../java/io/quorate/cli/compatibility
 mkdir -p "$work/tally/META-INF/services" "$work/tally/fixture"
 services=$work/tally/META-INF/services/io.quorate.statemachine.app.Application
 for class in $applications; do
-    mv "$work/writer/fixture/$class.class" "$work/tally/fixture/"
+    mv "$work/writer/fixture/$class"*.class "$work/tally/fixture/"
     echo "fixture.$class" >>"$services"
 done
 mv "$work"/writer/AccountBook*.class "$work/tally/"
 echo AccountBook >>"$services"
 "${bin}jar" --create --no-manifest --file "$work/tally.jar" -C "$work/tally" .
 
+classes=$jar:$work/writer:$here/../resources
+[ "$main" != LevelElevenData ] || classes=$classes:$work/tally.jar # This writer encodes requests with its application's schema.
+
 # A gossip replica refuses writes while its clock is earlier than its data. Backdated data also passes where the clock is wrong.
 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -m -f -3y \
-    "${bin}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$jar:$work/writer:$here/../resources" \
+    "${bin}java" -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -cp "$classes" \
     "fixture.$main" "$here/$name" "$work/tally.jar"

@@ -57,11 +57,14 @@ class StoredDataTest {
     /** The data of release 0.6. */
     private static final Path RELEASE_SIX = Baselines.DIRECTORY.resolve("be04a62b/data.zip");
 
+    /** The data of feature level 11, with tables. */
+    private static final Path LEVEL_ELEVEN = Baselines.DIRECTORY.resolve("level-11/data.zip");
+
     /** Each has what its release added. */
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
                 .filter(zip -> !isBase(zip)
-                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION, RELEASE_SIX)
+                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION, RELEASE_SIX, LEVEL_ELEVEN)
                                 .contains(zip))
                 .toList();
     }
@@ -93,6 +96,12 @@ class StoredDataTest {
     @Tag("integration")
     void dataOfFeatureLevelTenIsReadInFullAndItsOperationsFinish() throws IOException {
         runChecks(LEVEL_TEN);
+    }
+
+    @Test
+    @Tag("integration")
+    void tablesOfFeatureLevelElevenAreReadInFullAndTheirIndexBuildsFinish() throws IOException {
+        runChecks(LEVEL_ELEVEN);
     }
 
     @Test
