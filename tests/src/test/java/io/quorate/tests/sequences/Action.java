@@ -39,6 +39,7 @@ record Action(
                         SiteLossActions.ALL,
                         HandOverActions.ALL,
                         StateActions.ALL,
+                        TableActions.ALL,
                         BackupActions.ALL)
                 .flatMap(List::stream)
                 .toList();

@@ -155,7 +155,10 @@ final class ClusterActions {
     }
 
     private static void create(World world, OperatorStep step) {
-        String application = step.arguments().contains(OwnKeys.NAME) ? OwnKeys.NAME : "kv";
+        create(world, step, step.arguments().contains(OwnKeys.NAME) ? OwnKeys.NAME : "kv");
+    }
+
+    static void create(World world, OperatorStep step, String application) {
         if (world.run(
                         world.main,
                         "shards create %s --consensus %s --nodes %s --application %s",

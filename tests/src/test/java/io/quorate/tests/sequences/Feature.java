@@ -51,7 +51,8 @@ enum Feature {
     SLOTS(15, "slot /"),
     /** Its setup is the first step, which forms the cluster. */
     BOOTSTRAP(15, "/ wipe-initial-peer?"),
-    KILLS(25, "kill-commands / wipe? repair?", "kill-commands / replace?", "kill-commands / move-replica?");
+    KILLS(25, "kill-commands / wipe? repair?", "kill-commands / replace?", "kill-commands / move-replica?"),
+    TABLES(20, "create-tables? import / upgrade import?", "create-tables? import upgrade / import?");
 
     private final int percentOfSeeds;
     private final List<String> scripts;

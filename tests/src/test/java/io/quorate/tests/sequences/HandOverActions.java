@@ -30,7 +30,7 @@ final class HandOverActions {
                     "trim",
                     Feature.SPLIT,
                     4,
-                    (world, shard) -> shard.application.equals("kv") && StandbyActions.servesLog(shard),
+                    (world, shard) -> !shard.application.equals(OwnKeys.NAME) && StandbyActions.servesLog(shard),
                     // Whether it is refused or not, it must delete no key that the shard owns.
                     (world, shard) -> world.run(shard.primary, "shards trim %s --yes", shard)),
             StandbyActions.onShard(

@@ -76,6 +76,7 @@ final class HealthChecks {
         }
         return StateActions.unexpired(shard)
                 .or(() -> StateActions.undelivered(world, shard))
+                .or(() -> TableActions.unbuilt(world, shard))
                 .or(() -> StripeActions.defect(world, shard));
     }
 

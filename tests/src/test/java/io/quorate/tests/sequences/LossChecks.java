@@ -28,6 +28,7 @@ final class LossChecks {
         String query = application.equals("kv") ? "kv scan %s --limit 100000" : "app query %s all";
         Reply reply = Reply.of(query.formatted(shard) + " --timeout 1m --server " + site.seeds());
         RuleViolation.check(reply.ok(), Rule.THERE_IS_A_WAY_ON, () -> shard + " cannot be read: " + reply.text());
+        TableActions.checkIndex(shard, reply.text());
         return WriteLedger.keysIn(reply.text());
     }
 

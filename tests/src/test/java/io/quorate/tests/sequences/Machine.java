@@ -54,6 +54,9 @@ final class Machine {
     /** The section of that name in its configuration. */
     Optional<BootstrapPlan> bootstrap = Optional.empty();
 
+    /** The newest version of {@link TableKeys} that its node has from its next start on. */
+    int build = 1;
+
     boolean hasImage;
     boolean moved;
     /** Whether a fault has changed its files since the cluster was last healthy. It limits further faults; the operator does not know it. */
@@ -129,7 +132,7 @@ final class Machine {
             process.orElseThrow().resume();
             frozen = false;
         } else {
-            server = Optional.of(NodeMain.start(name, address, directory, bootstrap));
+            server = Optional.of(NodeMain.start(name, address, directory, bootstrap, build));
             admin = Optional.of(new AdminClient(Optional.empty()));
         }
         refresh();
@@ -139,7 +142,7 @@ final class Machine {
     void startAsProcess(Path logs) {
         JavaProcessSpec spec = JavaProcessSpec.of(name, NodeMain.class, logs.resolve(name + ".log"))
                 .withJvmArgs(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"))
-                .withArgs(List.of(name, address, directory.toString()));
+                .withArgs(List.of(name, address, directory.toString(), String.valueOf(build)));
         process = Optional.of(Disk.call(() -> ChildProcess.start(spec)));
         Disk.call(() -> process.get().awaitLine(NodeMain.STARTED, Duration.ofMinutes(3)));
         admin = Optional.of(new AdminClient(Optional.empty()));

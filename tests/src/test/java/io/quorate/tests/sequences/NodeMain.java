@@ -35,18 +35,20 @@ public final class NodeMain {
 
     private NodeMain() {}
 
-    /** Takes the node's name, address and data directory, and runs until the parent process ends. */
+    /** Takes the node's name, address, data directory and build, and runs until the parent process ends. */
     public static void main(String[] args) throws IOException {
-        start(args[0], args[1], Path.of(args[2]), Optional.empty());
+        start(args[0], args[1], Path.of(args[2]), Optional.empty(), Integer.parseInt(args[3]));
         System.out.println(STARTED);
         System.in.readAllBytes();
         Runtime.getRuntime().halt(0);
     }
 
-    static QuorateServer start(String name, String address, Path directory, Optional<BootstrapPlan> bootstrap)
+    static QuorateServer start(
+            String name, String address, Path directory, Optional<BootstrapPlan> bootstrap, int build)
             throws IOException {
         NodeBuilder node = QuorateNode.builder(name, address, directory)
-                .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new)))
+                .applications(
+                        ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new, () -> new TableKeys(build))))
                 .memory(RocksDbMemory.local())
                 .rowCache(RowCaching.VERIFY)
                 .raft(RatisSettings.manyShards().withElectionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1400)));

@@ -8,6 +8,7 @@ import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Bytes;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -68,10 +69,15 @@ class PlantedSequenceFaultsTest {
                 Disk.delete(world.machine("a1").directory.resolve("raft"));
             }),
             new Planted(
-                    Rule.VERSIONS_ARE_UNIQUE,
-                    "was read with",
-                    ONE_NODE,
-                    PlantedSequenceFaultsTest::writeTwoKeysAtOnce));
+                    Rule.VERSIONS_ARE_UNIQUE, "was read with", ONE_NODE, PlantedSequenceFaultsTest::writeTwoKeysAtOnce),
+            new Planted(
+                    Rule.INDEXES_AGREE,
+                    "differs from its table",
+                    "init 1 1; create-tables s raft a1; import s; upgrade s; status",
+                    world -> world.run(
+                            world.main,
+                            "app append s %s --encoding hex",
+                            HexFormat.of().formatHex(TableKeys.LOSE_INDEX.toArray()))));
 
     @Test
     void eachCheckFindsItsPlantedFault() {

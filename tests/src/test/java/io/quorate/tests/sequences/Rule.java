@@ -13,5 +13,7 @@ enum Rule {
     /** The actions of the findings lead back to a healthy cluster. */
     THERE_IS_A_WAY_ON,
     /** A version that a client has read never comes to stand for another write to that shard. */
-    VERSIONS_ARE_UNIQUE
+    VERSIONS_ARE_UNIQUE,
+    /** An index that can be read has each row of its table once, and no other. */
+    INDEXES_AGREE
 }

@@ -40,10 +40,13 @@ final class ScriptedGenerator {
         }
         String engine = pick(List.of("raft", "paxos"));
         boolean ownState = seed % 3 == 2 && !features.contains(Feature.TIMERS);
+        String create = features.contains(Feature.TABLES)
+                ? "create-tables s " + engine + " a1,a2,a3"
+                : "create s " + engine + " a1,a2,a3 " + (ownState ? OwnKeys.NAME : "");
         opening.addAll(OperatorStep.parseAll(
                 features.contains(Feature.BOOTSTRAP)
                         ? "bootstrap 3 " + pick(List.of(1, 1, 3)) + " " + engine
-                        : "init 3 3; create s " + engine + " a1,a2,a3 " + (ownState ? OwnKeys.NAME : "")));
+                        : "init 3 3; " + create));
         if (random.nextBoolean()) {
             opening.add(OperatorStep.parse("create t gossip " + pick(List.of("a1,a2", "a2,a3", "a1,a2,a3"))));
         }
