@@ -8,8 +8,10 @@ import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.RejectReason;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -108,12 +110,23 @@ final class Relay<E extends Record> {
 
     /** If a split sends some keys to the wrong half, their events stay pending in the other one, and are only delivered again. */
     private void acknowledge(List<Bytes> keys) {
-        for (List<Bytes> ofShard : keys.stream()
+        keys.stream()
                 .collect(Collectors.groupingBy(key -> shards.likelyShardOf(RoutingKeys.of(key, 0))))
-                .values()) {
-            ShardClient shard = shards.at(() -> List.of(RoutingKeys.of(ofShard.get(0), 0)));
-            Bytes command = new Reserved.Acknowledge(outbox.name(), ofShard).encode();
-            Shards.result(shard, shard.appendAndWait(command), Codec.UTF8);
+                .values()
+                .forEach(this::delete);
+    }
+
+    /** Deletes events of one shard, in several commands if one would exceed the node's limit. */
+    private void delete(List<Bytes> keys) {
+        ShardClient shard = shards.at(() -> List.of(RoutingKeys.of(keys.get(0), 0)));
+        AppendOutcome outcome = shard.appendAndWait(new Reserved.Acknowledge(outbox.name(), keys).encode());
+        if (outcome instanceof AppendOutcome.Rejected rejected
+                && rejected.reason() == RejectReason.TOO_LARGE
+                && keys.size() > 1) {
+            delete(keys.subList(0, keys.size() / 2));
+            delete(keys.subList(keys.size() / 2, keys.size()));
+        } else {
+            Shards.result(shard, outcome, Codec.UTF8);
         }
     }
 

@@ -13,6 +13,8 @@ import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Library.Announce;
 import io.quorate.tests.tables.Library.Notice;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.RejectReason;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
@@ -99,6 +101,20 @@ class OutboxTest {
     @SuppressWarnings("unchecked")
     private static <T extends Throwable> void throwUndeclared(Throwable failure) throws T {
         throw (T) failure;
+    }
+
+    @Test
+    void aDeletionThatANodeFindsTooLargeIsDivided() {
+        library.call(new Announce("a", numbers(0, 100)));
+        TableClient limited = TableClient.of(
+                Library.SCHEMA,
+                command -> command.length() > 200
+                        ? new Rejected(RejectReason.TOO_LARGE, "too large")
+                        : shard.append(command),
+                shard::query);
+
+        assertThat(deliver(limited)).hasSize(100);
+        assertThat(deliver(library)).isEmpty();
     }
 
     @Test

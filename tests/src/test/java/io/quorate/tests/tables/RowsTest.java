@@ -11,10 +11,12 @@ import io.quorate.tables.rows.Rows;
 import io.quorate.tables.rows.RowsException;
 import io.quorate.tables.rows.RowsException.Reason;
 import io.quorate.tables.rows.TableShards;
+import io.quorate.tables.rows.TableSummary;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.RejectReason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -50,6 +52,13 @@ class RowsTest {
 
     private static final Table<SeatKey, Seat> SEATS = Table.of("seats", SeatKey.class, Seat.class);
 
+    private static final Schema SCHEMA = theatre()
+            .allowImports()
+            .version(2)
+            .table(Table.of("bookings", SeatKey.class, Seat.class))
+            .index(SEATS.index("by-number", "number"))
+            .build();
+
     private static Schema.Builder theatre() {
         return Schema.builder("theatre", Call.class)
                 .table(SEATS)
@@ -64,9 +73,10 @@ class RowsTest {
 
     /** Routes to drivers, and lets a test act between the choice of a shard and the append. */
     private static final class DrivenShards implements TableShards {
-        final ShardDriver first = drive(theatre().allowImports().build());
+        final ShardDriver first = ShardDriver.of(() -> new TableApplication(SCHEMA), 1);
         final List<ShardDriver> drivers = new ArrayList<>(List.of(first));
         Function<Integer, Optional<AppendOutcome>> beforeAppend = number -> Optional.empty();
+        int maxCommandBytes = Integer.MAX_VALUE;
         int appends;
         int queries;
 
@@ -103,6 +113,10 @@ class RowsTest {
 
         @Override
         public CompletableFuture<AppendOutcome> append(List<Bytes> routingKeys, Bytes command) {
+            if (command.length() > maxCommandBytes) {
+                return CompletableFuture.completedFuture(
+                        new AppendOutcome.Rejected(RejectReason.TOO_LARGE, "too large"));
+            }
             return CompletableFuture.completedFuture(
                     beforeAppend.apply(++appends).orElseGet(() -> owner(routingKeys.get(0))
                             .append(command)));
@@ -167,6 +181,31 @@ class RowsTest {
             }
         });
         assertThat(throughSplits.equals(file)).as("the export is the file").isTrue();
+    }
+
+    @Test
+    void anImportDividesBatchesThatANodeFindsTooLarge() throws IOException {
+        shards.maxCommandBytes = 1024;
+
+        assertThat(load(file(300) + line("s1000", 0, "later"))).isEqualTo(new Rows.Imported(300, 1));
+        assertThat(export(() -> {})).isEqualTo(file(300));
+        assertFails(Reason.FAILED, "line 2: ", () -> load(line("t", 0, "x") + line("t", 1, "x".repeat(1024))));
+    }
+
+    @Test
+    void aShardAtAnOlderVersionStopsOnlyTheImportsThatItCannotTake() throws IOException {
+        shards.splitLast();
+        shards.drivers.get(0).upgrade(2);
+        Rows rows = Rows.open(shards);
+
+        assertThat(load(file(300)).inserted()).isEqualTo(300);
+        assertFails(
+                Reason.REFUSED,
+                "shard " + shards.drivers.get(1).shard() + " is at version 1, and cannot take the rows of version 2",
+                () -> rows.importLines("bookings", new ByteArrayInputStream(new byte[0]), count -> {}));
+        assertThat(rows.tables().get(1).indexes())
+                .extracting(TableSummary.Index::state)
+                .containsExactly("ready", "needs upgrade");
     }
 
     @Test

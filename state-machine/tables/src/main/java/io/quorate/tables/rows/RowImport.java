@@ -28,7 +28,7 @@ import java.util.function.LongConsumer;
  */
 final class RowImport {
     private static final int WINDOW_ROWS = 2000;
-    private static final int WINDOW_BYTES = 512 << 10;
+    private static final int WINDOW_BYTES = 480 << 10;
 
     /** A window is sent again after each split that overtakes it. */
     private static final int MAX_ATTEMPTS = 5;
@@ -142,6 +142,16 @@ final class RowImport {
         }
     }
 
+    /** A node's limit for a command can be below the size of a window. */
+    private List<Line> settleInHalves(List<Line> lines) {
+        List<Line> misrouted = new ArrayList<>();
+        int middle = lines.size() / 2;
+        for (List<Line> half : List.of(lines.subList(0, middle), lines.subList(middle, lines.size()))) {
+            send(half).forEach(batch -> misrouted.addAll(settle(batch)));
+        }
+        return misrouted;
+    }
+
     /** Counts the outcome of a batch, and returns the lines that belong to another shard. */
     private List<Line> settle(Batch batch) {
         AppendOutcome outcome = batch.outcome().join();
@@ -161,6 +171,8 @@ final class RowImport {
         } else if (outcome instanceof AppendOutcome.Rejected rejected) {
             if (rejected.reason() == RejectReason.WRONG_SHARD) {
                 return lines;
+            } else if (rejected.reason() == RejectReason.TOO_LARGE && lines.size() > 1) {
+                return settleInHalves(lines);
             }
             cause = rejected.message() + " [" + rejected.reason() + "]";
         } else {

@@ -35,14 +35,14 @@ public final class Rows {
     public record Imported(long inserted, long present) {}
 
     private final TableShards shards;
-    private final Collection<Description> descriptions;
+    private final Map<ShardId, Description> descriptions;
     private final Catalog catalog;
 
-    private Rows(TableShards shards, Collection<Description> descriptions) {
+    private Rows(TableShards shards, Map<ShardId, Description> descriptions) {
         this.shards = shards;
         this.descriptions = descriptions;
         // During an upgrade, only the newest shapes fit the rows of all shards.
-        this.catalog = descriptions.stream()
+        this.catalog = descriptions.values().stream()
                 .map(Description::catalog)
                 .max(Comparator.comparingInt(Catalog::version))
                 .orElseThrow();
@@ -52,9 +52,7 @@ public final class Rows {
     public static Rows open(TableShards shards) {
         try {
             Bytes query = new Reserved.Describe().encode();
-            return new Rows(
-                    shards,
-                    shards.queryAll(query, Description.CODEC::decode, Map.of()).values());
+            return new Rows(shards, shards.queryAll(query, Description.CODEC::decode, Map.of()));
         } catch (IllegalArgumentException e) {
             throw new RowsException(
                     Reason.BAD_INPUT,
@@ -68,7 +66,7 @@ public final class Rows {
 
     public List<TableSummary> tables() {
         return catalog.tables().stream()
-                .map(table -> TableSummary.of(table, catalog, descriptions))
+                .map(table -> TableSummary.of(table, catalog, descriptions.values()))
                 .toList();
     }
 
@@ -150,10 +148,19 @@ public final class Rows {
      */
     public Imported importLines(String table, InputStream in, LongConsumer progress) throws IOException {
         TableInfo info = table(table);
-        if (!descriptions.stream().allMatch(shard -> shard.catalog().imports())) {
+        if (!catalog.imports()) {
             throw new RowsException(
                     Reason.REFUSED, "the application accepts no imports; its schema must call allowImports()");
         }
+        descriptions.forEach((shard, description) -> {
+            Catalog own = description.catalog();
+            if (!own.imports() || !own.tables().contains(info)) {
+                throw new RowsException(
+                        Reason.REFUSED,
+                        "shard " + shard + " is at version " + own.version() + ", and cannot take the rows of version "
+                                + catalog.version() + "; run 'quorate shards upgrade " + shard + "' first");
+            }
+        });
         return new RowImport(shards, info, progress).run(new JsonLines(in));
     }
 

@@ -14,7 +14,7 @@ public record TableSummary(String name, List<String> key, List<Field> fields, Li
     /** A field, with a type such as {@code list<string>}. */
     public record Field(String name, String type) {}
 
-    /** An index, whose state is {@code failed} or {@code building} if it is so on any shard, and otherwise {@code ready}. */
+    /** An index. Its state is the first of {@code failed}, {@code building}, {@code needs upgrade} and {@code ready} that any shard has. */
     public record Index(String name, List<String> fields, boolean unique, String state, List<String> duplicates) {}
 
     static TableSummary of(Catalog.TableInfo table, Catalog catalog, Collection<Description> shards) {
@@ -37,7 +37,7 @@ public record TableSummary(String name, List<String> key, List<Field> fields, Li
                 .toList();
         boolean everywhere =
                 shards.stream().allMatch(shard -> shard.catalog().indexes().contains(index));
-        String state = unready.isEmpty() && everywhere ? "ready" : "building";
+        String state = !unready.isEmpty() ? "building" : everywhere ? "ready" : "needs upgrade";
         return new Index(
                 index.name(),
                 index.fields(),
