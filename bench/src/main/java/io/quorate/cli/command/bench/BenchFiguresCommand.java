@@ -46,8 +46,8 @@ import picocli.CommandLine.Spec;
         description = {
             "Measures the headline figures, and writes their tables and plot.",
             "",
-            "It runs 'bench compare' twice: for one writer, linearizable reads and a leader's kill, and then for the ledger. That takes about"
-                    + " 35 minutes on two cores. The files are written after each round of the first part, and after the second.",
+            "It runs 'bench compare' twice: for one writer, linearizable reads and a leader's kill, and then for the ledger. That takes"
+                    + " 35 to 40 minutes on two cores. The files are written after each round of the first part, and after the second.",
             "",
             "The command fails if a system does not finish, loses an acknowledged write, or reads a wrong value."
         },
