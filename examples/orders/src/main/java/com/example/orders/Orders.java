@@ -74,7 +74,7 @@ public final class Orders extends TableApplication {
         String customer = place.customer();
         long number = state.revision();
         Order order = new Order(customer, number, place.item(), place.cents(), Status.PLACED, Optional.empty());
-        state.put(ORDERS, order);
+        state.insert(ORDERS, order);
         state.schedule(ORDERS, new OrderKey(customer, number), Duration.ofMinutes(15), new Expire(customer, number));
         return order;
     }
