@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * A running node with its HTTP server, metrics and failover; {@code quorate node} runs one of these.
  *
  * <pre>{@code
- * NodeBuilder node = QuorateNode.builder("n1", "127.0.0.1:7001", dataDirectory).application(Inventory::new);
+ * NodeBuilder node = QuorateNode.builder("n1", "127.0.0.1:7001", dataDirectory).application(Orders::new);
  * QuorateServer server = QuorateServer.builder(node).http("127.0.0.1:8001").failover().start();
  * }</pre>
  *

@@ -96,6 +96,7 @@ class ReadmeTest {
     @Test
     void theCoordinatesAreThoseOfThePoms() throws Exception {
         assertCoordinates(README.blocks("## Embed a shard", "xml").get(0), "state-machine/node", "state-machine");
+        assertCoordinates(README.blocks("## Embed a shard", "xml").get(0), "state-machine/tables", "tables");
         assertCoordinates(ManualPage.of("docs/testing.md").blocks("xml").get(0), "tests", "tests");
     }
 

@@ -24,7 +24,7 @@ final class TutorialTerminal implements AutoCloseable {
             """.formatted(Main.class.getName());
     private static final String MAVEN = """
             javac -J-XX:TieredStopAtLevel=1 -proc:none -d target/classes src/main/java/com/example/locks/*.java &&
-              jar -cf target/locks.jar -C target/classes . -C src/main/resources .
+              jar -cf target/locks.jar -C target/classes . -C src/main/resources . && echo "$CLASSPATH" > target/classpath
             """;
 
     private final String host = "127.7." + ThreadLocalRandom.current().nextInt(256) + ".1";

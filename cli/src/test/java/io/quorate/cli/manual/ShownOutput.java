@@ -22,7 +22,7 @@ public record ShownOutput(String text) {
             Map.entry("on n\\d, (concern \\w+), token \\S+", "on NODE, $1, token TOKEN"),
             Map.entry("\\b(lsn|epoch|entry|entries|index|to|log:) \\d+( of \\d+)?\\b", "$1 NUMBER"),
             Map.entry("\"(version|token)\":\"?\\d+\"?", "$1 NUMBER"),
-            Map.entry("\\btoken \\d+$", "token NUMBER"),
+            Map.entry("\\btoken( \\d+$|=\\d+)", "token NUMBER"),
             Map.entry("\\d[\\d.]* ?(ms|s|B|bytes|pieces?)\\b", "AMOUNT"),
             Map.entry("^ +\\S+ +(leader|follower) ", "REPLICA "), // status lists them in no fixed order
             Map.entry("\\s+", " "));

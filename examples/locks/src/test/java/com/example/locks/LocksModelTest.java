@@ -1,16 +1,24 @@
 package com.example.locks;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import com.example.locks.Locks.Acquire;
+import com.example.locks.Locks.Call;
+import com.example.locks.Locks.Holder;
+import com.example.locks.Locks.Lease;
+import com.example.locks.Locks.Release;
+import com.example.locks.Locks.Renew;
+import io.quorate.tables.Refusal;
+import io.quorate.tables.TableClient;
 import io.quorate.tests.kit.ShardDriver;
-import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -76,12 +84,9 @@ class LocksModelTest {
             long token = last(lock).token();
             switch (step.kind()) {
                 case ACQUIRE -> acquire(lock, step.seconds());
-                case RENEW -> change("renew " + lock + " " + token + " " + step.seconds(), lock, step.seconds());
-                case RELEASE -> change("release " + lock + " " + token, lock, 0);
-                case RELEASE_STALE ->
-                    assertTrue(shardOf(lock)
-                            .apply("release " + lock + " " + (token + 1))
-                            .refused());
+                case RENEW -> change(new Renew(lock, token, step.seconds()), lock, step.seconds());
+                case RELEASE -> change(new Release(lock, token), lock, 0);
+                case RELEASE_STALE -> assertRefused(new Release(lock, token + 1), lock);
                 case WAIT -> {
                     nowSeconds += step.seconds();
                     shards.forEach(shard -> shard.advanceTime(Duration.ofSeconds(step.seconds())));
@@ -94,29 +99,38 @@ class LocksModelTest {
         }
 
         private void acquire(String lock, int seconds) {
-            ApplyResult result = shardOf(lock).apply("acquire " + lock + " ann " + seconds);
+            Acquire request = new Acquire(lock, "ann", seconds);
             if (isHeld(lock)) {
-                assertTrue(result.refused(), "a lock that is held is refused");
+                assertRefused(request, lock);
                 return;
             }
-            assertFalse(result.refused(), "a free lock is granted");
-            long token = Long.parseLong(result.value().utf8().replace("token ", ""));
+            long token = call(request, lock).token();
             assertTrue(token > last(lock).token(), "tokens only rise");
             grants.put(lock, new Grant(token, nowSeconds + seconds));
         }
 
         /** Sends a command with the last token, which moves the end of the lease only while that runs. */
-        private void change(String command, String lock, int secondsLeft) {
-            assertEquals(!isHeld(lock), shardOf(lock).apply(command).refused(), command);
+        private void change(Call<?> command, String lock, int secondsLeft) {
             if (isHeld(lock)) {
+                call(command, lock);
                 grants.put(lock, new Grant(last(lock).token(), nowSeconds + secondsLeft));
+            } else {
+                assertRefused(command, lock);
             }
         }
 
         void compare(String lock) {
-            String expected =
-                    isHeld(lock) ? "held by ann with token " + last(lock).token() : "free";
-            assertEquals(expected, shardOf(lock).query(lock), lock);
+            Lease lease = new Lease(lock, "ann", last(lock).token());
+            assertEquals(isHeld(lock) ? Optional.of(lease) : Optional.empty(), call(new Holder(lock), lock), lock);
+        }
+
+        private void assertRefused(Call<?> command, String lock) {
+            assertThrows(Refusal.class, () -> call(command, lock), command.toString());
+        }
+
+        private <R> R call(Call<R> request, String lock) {
+            ShardDriver shard = shardOf(lock);
+            return TableClient.of(Locks.SCHEMA, shard::append, shard::query).call(request);
         }
 
         private Grant last(String lock) {

@@ -10,10 +10,10 @@
  * broken, the entry at which it showed, and the line that runs the same history again. Works with any test framework.
  *
  * <pre>{@code
- * class InventoryTest {
+ * class OrdersTest {
  *     @Test
  *     void isFitForReplication() {
- *         ApplicationCheck.of(Inventory::new, random -> command(random)).check();
+ *         ApplicationCheck.of(Orders::new, random -> command(random)).check();
  *     }
  *
  *     private static Bytes command(RandomGenerator random) {

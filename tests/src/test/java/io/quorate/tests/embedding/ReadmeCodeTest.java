@@ -40,6 +40,8 @@ class ReadmeCodeTest {
             import io.quorate.statemachine.raft.sync.*;
             import io.quorate.statemachine.rocksdb.*;
             import io.quorate.statemachine.subscribe.*;
+            import io.quorate.tables.TableClient;
+            import io.quorate.tables.codec.TupleReader;
             import io.quorate.tests.kit.*;
             import io.quorate.topology.*;
             import io.quorate.wal.log.*;
@@ -55,6 +57,7 @@ class ReadmeCodeTest {
             import org.apache.ratis.protocol.*;
             import org.apache.ratis.server.*;
             import org.apache.ratis.server.storage.RaftStorage;
+            import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
             import org.junit.jupiter.api.Test;
             import org.slf4j.*;
 
@@ -130,9 +133,9 @@ class ReadmeCodeTest {
                 static String count(String... seeds) {
                     try (QuorateClient client =
                             QuorateClient.create(ClientConfig.of(seeds).withTimeout(Duration.ofSeconds(60)))) {
-                        ShardClient fruit = client.shard(new ShardId("fruit"));
-                        fruit.appendAndWait(Bytes.utf8("apples"));
-                        return fruit.queryAndWait(Bytes.utf8("apples")).value().utf8();
+                        TableClient fruit = TableClient.of(Tally.SCHEMA, client.shard(new ShardId("fruit")));
+                        fruit.call(new Tally.Add("apples", 1));
+                        return fruit.call(new Tally.Total("apples")).toString();
                     }
                 }
 
@@ -160,9 +163,11 @@ class ReadmeCodeTest {
                         server.start();
                         try (RaftClient client = RaftClient.newBuilder()
                                 .setProperties(new RaftProperties()).setRaftGroup(group).build()) {
+                            byte[] command = Tally.SCHEMA.encode(new Tally.Add("apples", 1)).toArray();
                             QuorateStateMachine.Answer answer = QuorateStateMachine.Answer.decode(
-                                    client.io().send(Message.valueOf("apples")).getMessage());
-                            System.out.println("apples: " + answer.value().utf8() + " at lsn " + answer.lsn().value());
+                                    client.io().send(Message.valueOf(ByteString.copyFrom(command))).getMessage());
+                            TupleReader count = new TupleReader(answer.value());
+                            System.out.println(count.string() + ": " + count.integer() + " at lsn " + answer.lsn().value());
                         }
                     }
                 }
