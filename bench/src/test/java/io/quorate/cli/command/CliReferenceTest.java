@@ -22,9 +22,10 @@ class CliReferenceTest {
     private static final Set<String> UNIVERSAL = Set.of("--help", "--version", "--json");
 
     /** Options that most commands share, and that the page therefore lists once. */
-    private final List<String> connectionRows = CommandSpec.forAnnotatedObject(new ClusterOptions()).options().stream()
-            .map(CliReferenceTest::row)
-            .toList();
+    private final List<String> connectionOptions =
+            CommandSpec.forAnnotatedObject(new ClusterOptions()).options().stream()
+                    .map(CliReferenceTest::optional)
+                    .toList();
 
     @Test
     void thePageListsEveryExitCode() throws IOException {
@@ -38,8 +39,8 @@ class CliReferenceTest {
     @Test
     void thePageListsEveryCommandAndOption() throws IOException {
         StringBuilder text = new StringBuilder();
-        text.append("### Connection options\n\nCommands that show `[CONNECTION]` take these options.\n");
-        text.append(table(connectionRows));
+        text.append(
+                "`[CONNECTION]` stands for these options:\n\n`%s`\n".formatted(String.join(" ", connectionOptions)));
         subcommands(Main.commandLine().getCommandSpec()).forEach(command -> describe(command, "###", text));
 
         PAGE.assertGenerated("commands", text.toString());
@@ -54,8 +55,12 @@ class CliReferenceTest {
     }
 
     private void describe(CommandSpec command, String heading, StringBuilder text) {
-        text.append("\n%s %s\n\n%s\n".formatted(heading, command.qualifiedName(), summary(command)));
+        text.append("\n%s %s\n".formatted(heading, command.qualifiedName()));
         List<String> arguments = arguments(command);
+        // The summary of a mere group repeats those of its commands.
+        if (subcommands(command).isEmpty() || !arguments.isEmpty()) {
+            text.append("\n%s\n".formatted(summary(command)));
+        }
         if (!arguments.isEmpty()) {
             text.append("\n`%s`\n".formatted(String.join(" ", arguments)));
         }
@@ -69,11 +74,11 @@ class CliReferenceTest {
             words.add(parameter.arity().min() > 0 ? label(parameter) : "[" + label(parameter) + "]");
         }
         List<OptionSpec> options = options(command);
-        boolean connects = options.stream().map(CliReferenceTest::row).toList().containsAll(connectionRows);
+        boolean connects =
+                options.stream().map(CliReferenceTest::optional).toList().containsAll(connectionOptions);
         for (OptionSpec option : options) {
-            if (!connects || !connectionRows.contains(row(option))) {
-                words.add(
-                        option.required() && option.group() == null ? label(option) : "[" + option.longestName() + "]");
+            if (!connects || !connectionOptions.contains(optional(option))) {
+                words.add(option.required() && option.group() == null ? label(option) : optional(option));
             }
         }
         if (connects) {
@@ -94,13 +99,8 @@ class CliReferenceTest {
         return markdown(command.usageMessage().description()[0]);
     }
 
-    private static String table(List<String> rows) {
-        return rows.isEmpty() ? "" : "\n| argument | meaning |\n|---|---|\n" + String.join("", rows);
-    }
-
-    private static String row(ArgSpec argument) {
-        return "| `" + label(argument).replace("|", "\\|") + "` | " + markdown(String.join(" ", argument.description()))
-                + " |\n";
+    private static String optional(OptionSpec option) {
+        return "[" + option.longestName() + "]";
     }
 
     private static String label(ArgSpec argument) {
