@@ -253,7 +253,7 @@ class ReadmeCodeTest {
     }
 
     private void compile(Path... sources) {
-        List<String> arguments = new ArrayList<>(List.of("-cp", classPath(), "-d", directory.toString()));
+        List<String> arguments = new ArrayList<>(List.of("-proc:none", "-cp", classPath(), "-d", directory.toString()));
         for (Path source : sources) {
             arguments.add(source.toString());
         }
