@@ -66,7 +66,16 @@ class ReadmeTest {
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         ByteArrayOutputStream problems = new ByteArrayOutputStream();
         int compiled = ToolProvider.getSystemJavaCompiler()
-                .run(null, problems, problems, "-proc:none", "-cp", classPath, "-d", directory.toString(), source.toString());
+                .run(
+                        null,
+                        problems,
+                        problems,
+                        "-proc:none",
+                        "-cp",
+                        classPath,
+                        "-d",
+                        directory.toString(),
+                        source.toString());
         assertThat(compiled).as(problems.toString(StandardCharsets.UTF_8)).isZero();
         PrintStream before = System.out;
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
