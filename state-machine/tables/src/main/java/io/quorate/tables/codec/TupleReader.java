@@ -180,24 +180,21 @@ public final class TupleReader {
 
     private Bytes unescaped() {
         int start = position;
-        int end = start;
         int zeros = 0;
-        for (; end < input.length(); end++) {
-            if (input.at(end) == 0) {
-                if (!isEscaped(end)) {
-                    break;
-                }
-                zeros++;
-            }
+        int end = TypeCode.nextZero(input, start);
+        for (; isEscaped(end); end = TypeCode.nextZero(input, end + 2)) {
+            zeros++;
         }
         take(end - start + 1);
         if (zeros == 0) {
             return input.slice(start, end - start);
         }
         byte[] plain = new byte[end - start - zeros];
-        for (int from = start, to = 0; from < end; to++) {
-            plain[to] = input.at(from);
-            from += plain[to] == 0 ? 2 : 1;
+        for (int from = start, to = 0; from < end; ) {
+            int run = TypeCode.nextZero(input, from) - from;
+            input.slice(from, run).copyTo(plain, to);
+            from += run + 2;
+            to += run + 1;
         }
         return Bytes.wrap(plain);
     }

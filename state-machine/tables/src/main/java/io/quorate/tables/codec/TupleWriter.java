@@ -10,6 +10,9 @@ import java.util.UUID;
 public final class TupleWriter {
     private static final int MAX_INTEGER_BYTES = 255;
 
+    /** Room for a few escapes and a following field, so that a long value makes the buffer grow only once. */
+    private static final int SPARE_BYTES = 32;
+
     private byte[] buffer = new byte[64];
     private int length;
     private int depth;
@@ -72,8 +75,7 @@ public final class TupleWriter {
     }
 
     public TupleWriter bytes(Bytes value) {
-        int start = put(TypeCode.BYTES).length;
-        return raw(value).terminate(start);
+        return put(TypeCode.BYTES).escaped(value);
     }
 
     /** @throws CodecException if the text has a lone surrogate, which UTF-8 cannot hold */
@@ -84,7 +86,7 @@ public final class TupleWriter {
         for (int i = 0; i < chars; i++) {
             char c = value.charAt(i);
             if (c == 0 || c >= 0x80) {
-                return raw(utf8(value)).terminate(start);
+                return escaped(utf8(value));
             }
             buffer[start + i] = (byte) c;
         }
@@ -140,23 +142,15 @@ public final class TupleWriter {
         return Bytes.wrap(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Escapes the zero bytes from {@code start} on, in place, and appends the terminator. */
-    private TupleWriter terminate(int start) {
-        int zeros = 0;
-        for (int i = start; i < length; i++) {
-            zeros += buffer[i] == 0 ? 1 : 0;
+    /** Appends the bytes with their zeros escaped, and then the terminator. */
+    private TupleWriter escaped(Bytes value) {
+        reserve(value.length() + SPARE_BYTES);
+        int from = 0;
+        for (int zero = TypeCode.nextZero(value, 0); zero < value.length(); zero = TypeCode.nextZero(value, from)) {
+            raw(value.slice(from, zero + 1 - from)).put(TypeCode.ESCAPE);
+            from = zero + 1;
         }
-        reserve(zeros + 1);
-        int from = length;
-        length += zeros;
-        for (int to = length; to > from; ) {
-            byte next = buffer[--from];
-            if (next == 0) {
-                buffer[--to] = (byte) TypeCode.ESCAPE;
-            }
-            buffer[--to] = next;
-        }
-        return put(0);
+        return raw(value.slice(from, value.length() - from)).put(0);
     }
 
     private TupleWriter put(int value) {

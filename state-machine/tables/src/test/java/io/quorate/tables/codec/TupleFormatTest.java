@@ -13,6 +13,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.UUID;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -111,6 +112,22 @@ class TupleFormatTest {
         Bytes encoded = KEYS.encode(key);
         assertThat(encoded.compareTo(prefix) >= 0 && encoded.compareTo(TupleWriter.endOf(prefix)) < 0)
                 .isEqualTo(key.text().equals(text));
+    }
+
+    @Property(tries = 500)
+    void zerosAreEscapedAnywhereInALongValue(@ForAll long seed) {
+        Random random = new Random(seed);
+        byte[] near = {0, 1, (byte) 0x80, (byte) 0xff};
+        byte[] value = new byte[random.nextInt(100)];
+        random.nextBytes(value);
+        for (int i = random.nextInt(value.length + 1); i > 0; i--) {
+            value[random.nextInt(value.length)] = near[random.nextInt(near.length)];
+        }
+        Bytes tuple = new TupleWriter().bytes(Bytes.wrap(value)).integer(7).toBytes();
+
+        assertThat(tuple.toArray()).isEqualTo(Tuple.from(value, 7).pack());
+        TupleReader in = new TupleReader(tuple);
+        assertThat(List.<Object>of(in.bytes(), in.integer())).containsExactly(Bytes.wrap(value), 7L);
     }
 
     @Test
