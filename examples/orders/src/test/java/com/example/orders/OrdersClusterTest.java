@@ -79,9 +79,8 @@ class OrdersClusterTest {
     void noOrderOrPaymentIsLostThroughAKillASplitAndAnUpgrade() throws IOException {
         String oldBuild = compileFirstVersion() + File.pathSeparator + NEW_BUILD;
         ServiceProcesses.NAMES.forEach(node -> nodes.start(node, oldBuild));
-        Router route = await().atMost(TIMEOUT)
-                .ignoreExceptions()
-                .until(() -> Router.open(client, "orders"), opened -> true);
+        Router route =
+                await().atMost(TIMEOUT).ignoreExceptions().until(() -> Router.open(client, "orders"), opened -> true);
         orders = TableClient.of(Orders.SCHEMA, route);
         sellToEach();
 
