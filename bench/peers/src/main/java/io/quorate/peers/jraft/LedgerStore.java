@@ -23,28 +23,34 @@ final class LedgerStore extends RocksStore {
     private static final byte[] APPLIED_KEY = {-1};
 
     private final List<byte[]> commands = new ArrayList<>();
+    private final List<byte[]> keysToRead = new ArrayList<>();
     private long lastIndex;
 
     LedgerStore(Path directory, LedgerOptions options) throws IOException, RocksDBException {
         super(directory, options.create());
     }
 
+    /** A command of the fill reads nothing and writes many rows. It ends its batch, or a lagging follower's batch would fill the heap. */
     @Override
-    void add(long index, ByteBuffer command) {
+    void add(long index, ByteBuffer command) throws RocksDBException {
         if (index > lastIndex) {
             byte[] bytes = new byte[command.remaining()];
             command.get(bytes);
             commands.add(bytes);
             lastIndex = index;
+            List<byte[]> keys = LedgerRules.keysToRead(bytes);
+            keysToRead.addAll(keys);
+            if (keys.isEmpty()) {
+                write();
+            }
         }
     }
 
     @Override
     void write() throws RocksDBException {
         Rows rows = new Rows();
-        rows.fetch(commands.stream()
-                .flatMap(command -> LedgerRules.keysToRead(command).stream())
-                .toList());
+        rows.fetch(keysToRead);
+        keysToRead.clear();
         commands.forEach(command -> LedgerRules.apply(command, rows, rows));
         commands.clear();
         batch.put(
