@@ -2,6 +2,7 @@ package com.example.orders;
 
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertIterableEquals;
 
 import com.example.orders.Orders.Order;
 import com.example.orders.Orders.OrdersOf;
@@ -48,7 +49,7 @@ class OrdersClusterTest {
     private static final ShardId FIRST = new ShardId("orders-1");
     private static final List<String> CUSTOMERS = List.of("ann", "bob", "yan", "zoe");
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
-    private static final String NEW_BUILD = System.getProperty("java.class.path");
+    private static final String LIBRARIES = System.getProperty("java.class.path");
 
     private final List<Order> paid = new ArrayList<>();
 
@@ -77,7 +78,8 @@ class OrdersClusterTest {
 
     @Test
     void noOrderOrPaymentIsLostThroughAKillASplitAndAnUpgrade() throws IOException {
-        String oldBuild = compileFirstVersion() + File.pathSeparator + NEW_BUILD;
+        String oldBuild = build("old", "src/test/java/com/example/orders/OrdersV1.java");
+        String newBuild = build("new", "src/main/java/com/example/orders/Orders.java");
         ServiceProcesses.NAMES.forEach(node -> nodes.start(node, oldBuild));
         Router route =
                 await().atMost(TIMEOUT).ignoreExceptions().until(() -> Router.open(client, "orders"), opened -> true);
@@ -96,34 +98,37 @@ class OrdersClusterTest {
 
         for (String node : ServiceProcesses.NAMES) {
             sellDuring(() -> nodes.stop(node));
-            nodes.start(node, NEW_BUILD);
+            nodes.start(node, newBuild);
             awaitAllReplicas(route);
         }
         assertEquals(List.of(), dated());
         sellDuring(() -> route.shards().forEach(this::upgrade));
 
         for (String customer : CUSTOMERS) {
-            assertEquals(paidBy(customer), all(after -> orders.call(new OrdersOf(customer, after))));
+            assertIterableEquals(paidBy(customer), all(after -> orders.call(new OrdersOf(customer, after))));
         }
         assertEquals(
                 Set.copyOf(CUSTOMERS),
                 Set.copyOf(dated().stream().map(Order::customer).toList()));
-        assertEquals(dated(), all(after -> orders.call(new PaidSince(Instant.EPOCH, after))));
+        assertIterableEquals(dated(), all(after -> orders.call(new PaidSince(Instant.EPOCH, after))));
         List.of("eve", "ted").forEach(this::awaitExpiry);
         CUSTOMERS.forEach(this::awaitFirstDeliveries);
     }
 
-    /** Compiles {@link OrdersV1} under the name of its successor. An order of ice expires after seconds there, so the test can wait for it. */
-    private Path compileFirstVersion() throws IOException {
-        Path classes = Files.createDirectory(directory.resolve("first-version"));
+    /**
+     * Compiles a source as the class {@code Orders}, and returns a class path with it. An order of ice expires after seconds, so the test can
+     * wait for it. Both builds need that rule, because the new one applies entries of version 1 too.
+     */
+    private String build(String name, String file) throws IOException {
+        Path classes = Files.createDirectory(directory.resolve(name));
         Path source = Files.writeString(
                 classes.resolve("Orders.java"),
-                Files.readString(Path.of("src/test/java/com/example/orders/OrdersV1.java"))
+                Files.readString(Path.of(file))
                         .replace("OrdersV1", "Orders")
                         .replace("ofMinutes(15)", "ofSeconds(place.item().equals(\"ice\") ? 5 : 900)"));
-        String[] arguments = {"-proc:none", "-cp", NEW_BUILD, "-d", classes.toString(), source.toString()};
+        String[] arguments = {"-proc:none", "-cp", LIBRARIES, "-d", classes.toString(), source.toString()};
         assertEquals(0, ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments));
-        return classes;
+        return classes + File.pathSeparator + LIBRARIES;
     }
 
     /** Waits until each node runs its replicas of the route's shards, so that another node can stop. */
