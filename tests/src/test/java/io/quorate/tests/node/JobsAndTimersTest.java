@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.ShardListener;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -45,6 +48,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.SliceLimits;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.ship.Compression;
@@ -155,6 +159,31 @@ class JobsAndTimersTest {
         }
     }
 
+    /** The command "k" starts two timers that are due together, and each cancels the other. */
+    private static final class Rivals implements Application {
+        @Override
+        public String name() {
+            return "rivals";
+        }
+
+        @Override
+        public ApplyResult apply(LogEntry entry, StateTransaction state) {
+            for (Bytes id : List.of(Bytes.utf8("a"), Bytes.utf8("b"))) {
+                if (entry.payload().equals(KEY)) {
+                    state.timers().schedule(id, entry.timestampMillis(), id);
+                } else {
+                    state.timers().cancel(id);
+                }
+            }
+            return ApplyResult.OK;
+        }
+
+        @Override
+        public Bytes query(Bytes query, StateView view) {
+            return query;
+        }
+    }
+
     private static Heard listen(LocalCluster nodes, String node) {
         Heard heard = new Heard();
         nodes.node(node).listen(SHARD, heard);
@@ -214,6 +243,36 @@ class JobsAndTimersTest {
                 assertThat(shard.queryAndWait(KEY).value().utf8()).isEqualTo("3000");
                 assertThat(restarted.events).startsWith("gap");
                 assertThat(shard.fenced(again).appendAndWait(Bytes.EMPTY)).isInstanceOf(Committed.class);
+            }
+        }
+    }
+
+    @Test
+    void readersGetABlankEntryForATimerThatWasCancelledAfterItWasLogged() throws IOException {
+        try (LocalCluster nodes = LocalCluster.embedded(directory, name -> new Rivals())) {
+            nodes.start("n1");
+            Heard heard = listen(nodes, "n1");
+            try (ClusterAdmin admin = nodes.admin();
+                    QuorateClient client = nodes.client()) {
+                admin.init(1);
+                admin.typed().createShard(SHARD, "rivals", List.of(), 1, SuiteEngine.consensus());
+                Committed first = (Committed) client.shard(SHARD).appendAndWait(KEY);
+                await().atMost(LocalCluster.TIMEOUT).until(() -> heard.events.contains("timer"));
+                Committed last = (Committed) client.shard(SHARD).appendAndWait(LASTING);
+
+                List<LogEntry> entries = replica(nodes, SHARD)
+                        .shipping()
+                        .tail(first.lsn(), SliceLimits.DEFAULT, LocalCluster.TIMEOUT)
+                        .join()
+                        .entries();
+                assertThat(entries)
+                        .map(entry -> entry.kind() + " " + entry.payload().utf8())
+                        .containsSequence("USER a", "SESSION_TOUCH ")
+                        .doesNotContain("USER b");
+                assertThat(entries)
+                        .filteredOn(entry -> entry.payload().equals(LASTING))
+                        .map(LogEntry::lsn)
+                        .containsExactly(last.lsn());
             }
         }
     }

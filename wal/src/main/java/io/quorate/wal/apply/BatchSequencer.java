@@ -24,6 +24,7 @@ import io.quorate.wal.slot.Slots;
 import io.quorate.wal.stripe.StripedObjects;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -39,6 +40,9 @@ import java.util.function.Predicate;
  * <p>Not thread-safe: owned by the thread that applies.
  */
 public final class BatchSequencer {
+    /** A record that takes an LSN and has no effect. */
+    public static final LogRecord BLANK = LogRecord.sessionless(EntryKind.SESSION_TOUCH, Bytes.EMPTY);
+
     private static final UUID NO_GROUP = new UUID(0, 0);
 
     /** Each repeat holds a copy of its first result, which no session counts. The last one of a batch may exceed this limit. */
@@ -58,6 +62,7 @@ public final class BatchSequencer {
     private boolean inheriting;
     private Consumer<List<LogEntry>> beforeShipped = entries -> {};
     private long repeatedBytes;
+    private final BitSet blanks = new BitSet();
     private long applied;
     /** Invariant: never goes back. */
     private long clusterTimeMillis;
@@ -139,11 +144,28 @@ public final class BatchSequencer {
             sessions.expire(clusterTimeMillis);
         }
         repeatedBytes = 0;
+        blanks.clear();
         List<AppendOutcome> outcomes = new ArrayList<>(batch.records().size());
         for (LogRecord record : batch.records()) {
-            outcomes.add(apply(record, epoch, application, placed));
+            AppendOutcome outcome = apply(record, epoch, application, placed);
+            // The application decides which timers are pending, and must not decide the LSNs with that. A session's id
+            // is an LSN, so a build that sets one timer differently would reject the writes of every later session.
+            if (isStaleTimer(record, outcome) && versions.current().featureLevel() >= VersionSupport.MIGRATIONS) {
+                blanks.set(outcomes.size());
+                applyNew(BLANK, epoch, application, placed);
+            }
+            outcomes.add(outcome);
         }
         return outcomes;
+    }
+
+    private boolean isStaleTimer(LogRecord record, AppendOutcome outcome) {
+        return outcome instanceof Rejected && record.timer().isPresent() && !followed.isStandby();
+    }
+
+    /** Returns the positions of the last batch's rejected records whose LSN a {@link #BLANK} took. The next batch reuses the set. */
+    public BitSet blanks() {
+        return blanks;
     }
 
     private AppendOutcome apply(

@@ -40,7 +40,10 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a shard may own only some keys, and a new timeline uses no earlier revision or epoch again. */
     public static final int OWNERSHIP = 10;
 
-    /** From this feature level on a log may hold the steps in which an application migrates its data after a raise of the apply version. */
+    /**
+     * From this feature level on a log may hold the steps in which an application migrates its data after a raise of the apply version, and
+     * the record of a timer takes an LSN even if the timer is no longer pending.
+     */
     public static final int MIGRATIONS = 11;
 
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */

@@ -32,6 +32,7 @@ import io.quorate.wal.slot.SlotNeed;
 import io.quorate.wal.stripe.StripedObjects;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -242,6 +243,11 @@ public final class ReplicaStateMachine {
     /** Returns the numbering of all entries in the store. Any thread may call this. */
     public Numbering numbering() {
         return numbering;
+    }
+
+    /** As {@link BatchSequencer#blanks}. */
+    public BitSet blanks() {
+        return sequencer.blanks();
     }
 
     public RecentOutcomes recentOutcomes() {

@@ -5,6 +5,7 @@ import io.quorate.statemachine.shard.apply.LsnIndex;
 import io.quorate.statemachine.shard.apply.StateReader;
 import io.quorate.statemachine.shard.apply.WitnessStore;
 import io.quorate.statemachine.store.Position;
+import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.GroupClosedException;
@@ -281,11 +282,13 @@ public final class LogTailer {
             List<LogRecord> records = batch.records();
             for (int i = 0; i < records.size() && wantsMore(); i++) {
                 boolean isPlaced = placed.isEmpty() || placed.get().records().get(i);
+                boolean isBlank = placed.isPresent() && placed.get().blanks().get(i);
                 if (isPlaced && records.get(i).kind() == EntryKind.SHIPPED) {
                     takeShipped(ShippedEntries.decode(records.get(i).payload()).entries());
-                } else if (isPlaced) {
+                } else if (isPlaced || isBlank) {
                     Lsn own = new Lsn(lsn + 1);
-                    take(new LogEntry(own, numbering.epochOf(own, entry.epoch()), timeMillis, records.get(i)));
+                    LogRecord record = isBlank ? BatchSequencer.BLANK : records.get(i);
+                    take(new LogEntry(own, numbering.epochOf(own, entry.epoch()), timeMillis, record));
                 }
             }
         }

@@ -5,11 +5,10 @@ import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
-import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.RejectReason;
@@ -28,7 +27,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
- * Appends the commands of due timers on the leader, one round at a time. It may append one twice, because replicas ignore the record of a
+ * Appends the commands of due timers on the leader, one round at a time. It may append one twice, because replicas do not apply the command of a
  * timer that is no longer pending.
  *
  * <p>A promoted standby and a restored shard continue cluster time from the last entry. While timers are pending, an idle leader therefore
@@ -43,7 +42,7 @@ public final class TimerFiring {
     private static final long LONGEST_IDLE_MILLIS = 10_000;
 
     /** It has no effect, but takes an LSN, so that standbys and archives learn the time too. */
-    private static final LogRecord TIME = LogRecord.sessionless(EntryKind.SESSION_TOUCH, Bytes.EMPTY);
+    private static final LogRecord TIME = BatchSequencer.BLANK;
 
     private final ShardContext shard;
     private final ShardAppends appends;

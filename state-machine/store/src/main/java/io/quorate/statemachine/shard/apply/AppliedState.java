@@ -490,7 +490,7 @@ public final class AppliedState {
             lsnIndex = new LsnIndex(replica.position());
             feed.jumpedTo(replica.position().lsn());
         } else {
-            lsnIndex.applied(before, replica.position(), outcomes, followed, batchBytes);
+            lsnIndex.applied(before, replica.position(), outcomes, replica.blanks(), followed, batchBytes);
         }
         return outcomes;
     }

@@ -30,9 +30,10 @@ public final class LsnIndex {
      * What cannot be seen from a batch alone.
      *
      * @param records that took an LSN, or brought entries that had theirs
+     * @param blanks the rejected records whose LSN a {@link io.quorate.wal.apply.BatchSequencer#BLANK} took
      * @param followed whether the log followed another one, whose entries bring their time
      */
-    public record Placed(BitSet records, boolean followed) {}
+    public record Placed(BitSet records, BitSet blanks, boolean followed) {}
 
     /** By consensus index, for batches in which not every record took an LSN, and those of a standby. */
     private final ConcurrentSkipListMap<Long, Placed> irregular = new ConcurrentSkipListMap<>();
@@ -52,13 +53,20 @@ public final class LsnIndex {
      * @param before position that it was applied at
      * @param after position behind it
      * @param outcomes of its records
+     * @param blanks as in {@link Placed}; it is copied
      * @param followed whether the log followed another one before it
      */
     synchronized void applied(
-            Position before, Position after, List<AppendOutcome> outcomes, boolean followed, int batchBytes) {
+            Position before,
+            Position after,
+            List<AppendOutcome> outcomes,
+            BitSet blanks,
+            boolean followed,
+            int batchBytes) {
         long taken = after.lsn().value() - before.lsn().value();
-        if (followed || taken != outcomes.size()) {
-            irregular.put(after.index(), new Placed(placed(before, outcomes), followed));
+        if (followed || taken != outcomes.size() || !blanks.isEmpty()) {
+            irregular.put(
+                    after.index(), new Placed(placed(before, outcomes, blanks), (BitSet) blanks.clone(), followed));
         }
         batches++;
         bytes += batchBytes;
@@ -76,11 +84,13 @@ public final class LsnIndex {
         }
     }
 
-    private static BitSet placed(Position before, List<AppendOutcome> outcomes) {
+    private static BitSet placed(Position before, List<AppendOutcome> outcomes, BitSet blanks) {
         BitSet placed = new BitSet(outcomes.size());
         long next = before.lsn().value() + 1;
         for (int i = 0; i < outcomes.size(); i++) {
-            if (outcomes.get(i) instanceof Committed committed
+            if (blanks.get(i)) {
+                next++;
+            } else if (outcomes.get(i) instanceof Committed committed
                     && committed.lsn().value() >= next) { // above where the record brought entries that had their LSN
                 placed.set(i);
                 next = committed.lsn().value() + 1;

@@ -25,7 +25,7 @@ class LsnIndexTest {
 
     private void apply(int newRecords, List<AppendOutcome> outcomes, int bytes) {
         Position after = new Position(new Lsn(position.lsn().value() + newRecords), 1, position.index() + 1, 0);
-        index.applied(position, after, outcomes, false, bytes);
+        index.applied(position, after, outcomes, new BitSet(), false, bytes);
         position = after;
     }
 
@@ -69,16 +69,33 @@ class LsnIndexTest {
         BitSet placed = new BitSet();
         placed.set(0);
         placed.set(3);
-        assertThat(index.placed(6)).contains(new LsnIndex.Placed(placed, false));
+        assertThat(index.placed(6)).contains(new LsnIndex.Placed(placed, new BitSet(), false));
+    }
+
+    @Test
+    void aBlankIsNotedEvenIfEachRecordTookAnLsn() {
+        BitSet first = BitSet.valueOf(new byte[] {1});
+        BitSet second = BitSet.valueOf(new byte[] {2});
+        AppendOutcome stale = new Rejected(RejectReason.INVALID, "");
+        index.applied(position, new Position(new Lsn(12), 1, 5, 0), List.of(stale, committed(12)), first, false, 10);
+        assertThat(index.placed(5)).contains(new LsnIndex.Placed(second, first, false));
+    }
+
+    @Test
+    void aRecordThatAnswersWithTheLsnOfABlankTookNone() {
+        BitSet first = BitSet.valueOf(new byte[] {1});
+        AppendOutcome stale = new Rejected(RejectReason.INVALID, "");
+        index.applied(position, new Position(new Lsn(11), 1, 5, 0), List.of(stale, committed(11)), first, false, 10);
+        assertThat(index.placed(5)).contains(new LsnIndex.Placed(new BitSet(), first, false));
     }
 
     @Test
     void whatAStandbyTookIsNotedAlways() {
         Position after = new Position(new Lsn(15), 1, 5, 0);
-        index.applied(position, after, List.of(committed(10), committed(15)), true, 10);
+        index.applied(position, after, List.of(committed(10), committed(15)), new BitSet(), true, 10);
         BitSet placed = new BitSet();
         placed.set(1);
-        assertThat(index.placed(5)).contains(new LsnIndex.Placed(placed, true));
+        assertThat(index.placed(5)).contains(new LsnIndex.Placed(placed, new BitSet(), true));
     }
 
     @Test
