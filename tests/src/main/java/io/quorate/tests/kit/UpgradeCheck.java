@@ -232,7 +232,7 @@ final class UpgradeCheck {
                     .ifPresent(difference -> {
                         throw new BrokenRule(
                                 finding,
-                                difference.text() + " " + where + "; the reference is " + current
+                                where + ", " + difference.text() + "; the reference is " + current
                                         + " without restarts, " + scenario);
                     });
         }
