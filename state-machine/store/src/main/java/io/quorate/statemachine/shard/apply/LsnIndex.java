@@ -33,7 +33,11 @@ public final class LsnIndex {
      * @param blanks the rejected records whose LSN a {@link io.quorate.wal.apply.BatchSequencer#BLANK} took
      * @param followed whether the log followed another one, whose entries bring their time
      */
-    public record Placed(BitSet records, BitSet blanks, boolean followed) {}
+    public record Placed(BitSet records, BitSet blanks, boolean followed) {
+        public Placed(BitSet records, boolean followed) {
+            this(records, new BitSet(), followed);
+        }
+    }
 
     /** By consensus index, for batches in which not every record took an LSN, and those of a standby. */
     private final ConcurrentSkipListMap<Long, Placed> irregular = new ConcurrentSkipListMap<>();

@@ -69,7 +69,7 @@ class LsnIndexTest {
         BitSet placed = new BitSet();
         placed.set(0);
         placed.set(3);
-        assertThat(index.placed(6)).contains(new LsnIndex.Placed(placed, new BitSet(), false));
+        assertThat(index.placed(6)).contains(new LsnIndex.Placed(placed, false));
     }
 
     @Test
@@ -95,7 +95,7 @@ class LsnIndexTest {
         index.applied(position, after, List.of(committed(10), committed(15)), new BitSet(), true, 10);
         BitSet placed = new BitSet();
         placed.set(1);
-        assertThat(index.placed(5)).contains(new LsnIndex.Placed(placed, new BitSet(), true));
+        assertThat(index.placed(5)).contains(new LsnIndex.Placed(placed, true));
     }
 
     @Test
