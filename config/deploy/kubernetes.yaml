@@ -124,7 +124,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: quorate
-          image: "quorate:0.7.0"
+          image: "quorate:0.8.0"
           command:
             - sh
             - -ec

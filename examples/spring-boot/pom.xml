@@ -10,7 +10,7 @@
   <description>A Spring Boot service whose objects Quorate replicates</description>
 
   <properties>
-    <quorate.version>0.7.0</quorate.version>
+    <quorate.version>0.8.0</quorate.version>
     <spring-boot.version>3.5.16</spring-boot.version>
     <maven.compiler.parameters>true</maven.compiler.parameters>
     <maven.compiler.release>17</maven.compiler.release>
