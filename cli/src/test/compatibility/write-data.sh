@@ -4,7 +4,8 @@
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 #
 # A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
-# level 10, 3566c99a the formats that release 0.5 added, level-11 migrations and tables, and any other those of release 0.6.
+# level 10, 3566c99a the formats that release 0.5 added, be04a62b those of release 0.6, level-11 migrations and tables, and any
+# other the tables, archives, backups and standbys of release 0.7.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -24,7 +25,8 @@ case $name in
     70b7030e) main=LevelTenData applications='Tally Versioned' && set -- "$@" LevelTenData LevelTenBackups Versioned ;;
     3566c99a) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
     level-11) main=LevelElevenData applications=Shelves && set -- "$@" LevelElevenData Shelves ;;
-    *) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
+    be04a62b) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
+    *) main=ReleaseSevenData applications=Shelves && set -- "$@" ReleaseSevenData Shelves ;;
 esac
 for class; do
     shift
@@ -46,7 +48,7 @@ echo AccountBook >>"$services"
 "${bin}jar" --create --no-manifest --file "$work/tally.jar" -C "$work/tally" .
 
 classes=$jar:$work/writer:$here/../resources
-[ "$main" != LevelElevenData ] || classes=$classes:$work/tally.jar # This writer encodes requests with its application's schema.
+[ "$applications" != Shelves ] || classes=$classes:$work/tally.jar # These writers encode requests with the application's schema.
 
 # A gossip replica refuses writes while its clock is earlier than its data. Backdated data also passes where the clock is wrong.
 FAKETIME_DONT_FAKE_MONOTONIC=1 FAKETIME_FORCE_MONOTONIC_FIX=0 faketime -m -f -3y \

@@ -10,7 +10,7 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as release 0.3 compiled it. */
+/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as a release compiled it. */
 final class LevelNineExchange {
     static final String CONFIGURATION = "applications: [tally.jar]";
 
@@ -21,11 +21,11 @@ final class LevelNineExchange {
     private String previous = "start";
     private JsonNode previousAnswer;
 
-    /** Puts the application's jar into the directory of the nodes' configuration files. */
-    LevelNineExchange(String servers, Path directory) throws IOException {
+    /** Copies the applications' jar from a release's data into the directory of the nodes' configuration files. */
+    LevelNineExchange(String servers, Path directory, String commit) throws IOException {
         this.servers = servers;
         this.directory = directory;
-        try (FileSystem fixture = FileSystems.newFileSystem(Baselines.DIRECTORY.resolve("a46c7165/data.zip"))) {
+        try (FileSystem fixture = FileSystems.newFileSystem(Baselines.DIRECTORY.resolve(commit + "/data.zip"))) {
             Files.copy(fixture.getPath("tally.jar"), directory.resolve("tally.jar"));
         }
     }

@@ -57,6 +57,9 @@ class ReleaseUpgradeTest {
     /** Present if the release has feature level 9. */
     private Optional<LevelNineExchange> levelNine = Optional.empty();
 
+    /** Present if the release has tables. */
+    private Optional<TableExchange> tables = Optional.empty();
+
     /** Whether the release is 0.4 or later. Such a release names itself, and the cluster can go back to it. */
     private boolean goesBack;
 
@@ -82,7 +85,7 @@ class ReleaseUpgradeTest {
 
     @Test
     void anUpgradeFromRelease03AlsoKeepsOwnStatesTimersAndIdempotencyKeys() throws Exception {
-        levelNine = Optional.of(new LevelNineExchange(servers, directory));
+        levelNine = Optional.of(new LevelNineExchange(servers, directory, "a46c7165"));
         upgradeAllEngines("a46c7165");
     }
 
@@ -101,8 +104,15 @@ class ReleaseUpgradeTest {
         upgradeAndGoBack("be04a62b");
     }
 
+    @Test
+    void anUpgradeFromRelease07CanGoBackWithItsTables() throws Exception {
+        tables = Optional.of(new TableExchange(servers, directory));
+        upgradeAndGoBack("dd172a67");
+        tables.get().exchange(current, release);
+    }
+
     private void upgradeAndGoBack(String commit) throws Exception {
-        levelNine = Optional.of(new LevelNineExchange(servers, directory));
+        levelNine = Optional.of(new LevelNineExchange(servers, directory, tables.isPresent() ? commit : "a46c7165"));
         goesBack = true;
         upgradeAllEngines(commit);
         try (QuorateClient client = QuorateClient.of(servers.split(","))) {
@@ -213,6 +223,9 @@ class ReleaseUpgradeTest {
         if (levelNine.isPresent()) {
             ledShards.add(levelNine.get().createShard(release));
         }
+        if (tables.isPresent()) {
+            ledShards.addAll(tables.get().createShards(release));
+        }
         if (goesBack) {
             createManyShards();
         }
@@ -279,6 +292,9 @@ class ReleaseUpgradeTest {
         }
         run(current, "snapshot take meanwhile-raft");
         run(current, "shards upgrade orders");
+        if (tables.isPresent()) {
+            tables.get().exchange(current, current);
+        }
         JsonNode possible = run(current, "shards upgrade meta --dry-run");
         assertThat(possible.at("/wanted/featureLevel").asInt())
                 .isGreaterThan(possible.at("/before/featureLevel").asInt());
@@ -292,6 +308,9 @@ class ReleaseUpgradeTest {
                             .asText())
                     .isEqualTo(engine);
             run(release, "kv put meanwhile-" + engine + " back 1 --concern all");
+        }
+        if (tables.isPresent()) {
+            tables.get().exchange(release, release);
         }
         restartAll(current);
     }
@@ -348,6 +367,9 @@ class ReleaseUpgradeTest {
         }
         if (levelNine.isPresent()) {
             levelNine.get().exchange(writer, reader, shard);
+        }
+        if (tables.isPresent()) {
+            tables.get().exchange(writer, reader);
         }
     }
 

@@ -57,6 +57,9 @@ class StoredDataTest {
     /** The data of release 0.6. */
     private static final Path RELEASE_SIX = Baselines.DIRECTORY.resolve("be04a62b/data.zip");
 
+    /** The data of release 0.7. */
+    private static final Path RELEASE_SEVEN = Baselines.DIRECTORY.resolve("dd172a67/data.zip");
+
     /** The data of feature level 11, with tables. */
     private static final Path LEVEL_ELEVEN = Baselines.DIRECTORY.resolve("level-11/data.zip");
 
@@ -64,7 +67,7 @@ class StoredDataTest {
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
                 .filter(zip -> !isBase(zip)
-                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION, RELEASE_SIX, LEVEL_ELEVEN)
+                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION, RELEASE_SIX, RELEASE_SEVEN, LEVEL_ELEVEN)
                                 .contains(zip))
                 .toList();
     }
@@ -114,6 +117,12 @@ class StoredDataTest {
     @Tag("release")
     void theOutboxArchivesAndLineageOfRelease06KeepTheirMeaning() throws IOException {
         runChecks(RELEASE_SIX);
+    }
+
+    @Test
+    @Tag("release")
+    void theTablesOfRelease07AreWholeInReplicasStandbysArchivesAndBackups() throws IOException {
+        runChecks(RELEASE_SEVEN);
     }
 
     private static void runChecks(Path zip) throws IOException {

@@ -66,6 +66,11 @@ class TableDowngradeTest {
         goBackTo("be04a62b");
     }
 
+    @Test
+    void release07ServesTheTablesOfThisBuild() throws Exception {
+        goBackTo("dd172a67");
+    }
+
     private void goBackTo(String commit) throws Exception {
         Build release = Build.release(commit, directory);
         start(release);
