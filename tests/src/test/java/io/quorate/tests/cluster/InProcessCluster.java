@@ -206,7 +206,14 @@ public final class InProcessCluster implements AutoCloseable {
         return cluster;
     }
 
+    /** Stops a node without checkpoints, so that its next start replays the log as after a crash. */
     public void stop(String node) {
+        host(node).shards().served().setCheckpointTimeoutOnClose(Optional.empty());
+        stopInOrder(node);
+    }
+
+    /** Stops a node as users do, with a checkpoint of each replica. */
+    public void stopInOrder(String node) {
         try {
             running.remove(node).close();
         } catch (IOException e) {

@@ -33,5 +33,8 @@ class PaxosShardsTest {
     class PoisonEntries extends PoisonEntryTest {}
 
     @Nested
+    class Stops extends FinalCheckpointTest {}
+
+    @Nested
     class Removals extends RemovalTest {}
 }

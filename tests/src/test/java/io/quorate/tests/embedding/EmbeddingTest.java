@@ -161,6 +161,9 @@ class EmbeddingTest {
                         assertThat(read.getContent().toStringUtf8()).isEqualTo(Integer.toString(5 * life));
                     }
                 }
+                Path checkpoints =
+                        directory.resolve("raft/" + group.getGroupId().getUuid() + "/sm");
+                assertThat(checkpoints.toFile().list()).as("one for each close").hasSize(life);
             }
         }
     }

@@ -12,7 +12,7 @@ final class FaultActions {
     static final List<Action> ALL = List.of(
             new Action(
                     "stop", Feature.BASIC, 8, FaultActions::stoppable, (world, step) -> world.machines(step.argument(0))
-                            .forEach(world::stop)),
+                            .forEach(world::stopInOrder)),
             new Action(
                     "start",
                     Feature.BASIC,
@@ -83,7 +83,7 @@ final class FaultActions {
     /** The running nodes and the stopped ones change places, like the two sides of a partition. The arbiter stays up. */
     private static void swap(World world) {
         List<Machine> down = down(world).toList();
-        Stream.concat(world.main.up(), world.remote.up()).toList().forEach(world::stop);
+        Stream.concat(world.main.up(), world.remote.up()).toList().forEach(world::stopInOrder);
         down.forEach(world::start);
     }
 

@@ -153,7 +153,15 @@ final class Machine {
         frozen = true;
     }
 
+    /** Stops without checkpoints, so that the next start replays the log as after a crash. */
     void stop() {
+        server.flatMap(running -> running.node().host())
+                .ifPresent(host -> host.shards().served().setCheckpointTimeoutOnClose(Optional.empty()));
+        stopInOrder();
+    }
+
+    /** A node in this JVM writes its checkpoints. One in a process of its own is killed. */
+    void stopInOrder() {
         admin.ifPresent(AdminClient::close);
         process.ifPresent(ChildProcess::kill);
         try {

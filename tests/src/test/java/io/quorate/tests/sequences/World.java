@@ -199,6 +199,12 @@ final class World implements AutoCloseable {
         machine.stop();
     }
 
+    void stopInOrder(Machine machine) {
+        writers.remove(machine.label);
+        machine.noteKeys();
+        machine.stopInOrder();
+    }
+
     /** Waits for the elections that are possible, and updates the model and the writers' targets. */
     void settle() {
         sites().forEach(site -> Waiting.until(Waiting.BRIEFLY, site::refresh));

@@ -16,6 +16,7 @@ import io.quorate.statemachine.shard.apply.GroupEvents;
 import io.quorate.statemachine.shard.apply.KeptLog;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
+import io.quorate.statemachine.shard.lifecycle.ClosingGroups;
 import io.quorate.statemachine.store.Position;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.ChosenEntry;
@@ -362,7 +363,17 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         health.divisionClosed();
         if (durability != null) {
             durability.close(driver::flush);
+            if (checkpointsOnEachClose()) {
+                driver.finalCheckpoint()
+                        .request(Runnable::run, System.nanoTime() + ClosingGroups.CHECKPOINTS.toNanos());
+            }
+            driver.finalCheckpoint().beforeClose();
         }
         state.close();
+    }
+
+    /** Returns false where a node decides that, because it also closes a group to reopen it. */
+    boolean checkpointsOnEachClose() {
+        return false;
     }
 }

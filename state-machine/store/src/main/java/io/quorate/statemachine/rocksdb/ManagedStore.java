@@ -27,4 +27,7 @@ public interface ManagedStore extends StateStore {
 
     /** As {@link #reclaim}, but at a pace that spares the writers. A close of the store ends it with an exception. */
     void compactIfSparse(long budgetBytes);
+
+    /** Says that the store will soon be closed, so that no checkpoint waits for compactions any more. It does not open an idle store. */
+    void beginClose();
 }

@@ -285,6 +285,11 @@ final class ReopeningStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public void beginClose() {
+        database.ifPresent(RocksDbStateStore::beginClose);
+    }
+
+    @Override
     public StallClock stalls() {
         return stalls;
     }

@@ -82,6 +82,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     private volatile boolean reclaiming;
     private volatile boolean hurried;
     private volatile boolean readOnly;
+    private volatile boolean closing;
     private final Set<RocksDbSnapshot> snapshots = ConcurrentHashMap.newKeySet();
     private volatile Position position;
     /** The write, flush or read by the application that failed: what it left is unknown, so no write follows it. */
@@ -495,7 +496,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
      * later checkpoint, so this one would keep their input on the disk, and each restart would repeat them.
      */
     private void finishCompactionsWhileQuiet() throws RocksDBException {
-        if (readOnly || compacting || lastBacklog.levelZeroTables() < lastBacklog.mergedTables() - 1) {
+        if (readOnly || closing || compacting || lastBacklog.levelZeroTables() < lastBacklog.mergedTables() - 1) {
             return;
         }
         Position began = position;
@@ -505,7 +506,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
             while (failure == null && database.isCompacting() && deadline - System.nanoTime() > 0) {
                 guard.checkOpen();
                 LockSupport.parkNanos(QUIET_NANOS);
-                if (!position.equals(began) || Thread.currentThread().isInterrupted()) {
+                if (closing || !position.equals(began) || Thread.currentThread().isInterrupted()) {
                     break;
                 }
                 hurried = true;
@@ -596,6 +597,11 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         } finally {
             guard.exit();
         }
+    }
+
+    @Override
+    public void beginClose() {
+        closing = true;
     }
 
     /** Waits for reads, writes and checkpoints under way; scans end with an exception. A second call does nothing. */

@@ -398,6 +398,11 @@ final class SleepingStore implements ManagedStore, StagingStore {
     }
 
     @Override
+    public void beginClose() {
+        managed().ifPresent(ManagedStore::beginClose);
+    }
+
+    @Override
     public StallClock stalls() {
         return managed().map(ManagedStore::stalls).orElseGet(StallClock::new);
     }

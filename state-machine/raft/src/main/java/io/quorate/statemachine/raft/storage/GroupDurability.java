@@ -126,6 +126,12 @@ public final class GroupDurability implements ApplyLedger {
         }
     }
 
+    /** A server forgets a group that it removes before it closes the group, so this does not ask the server for the division. */
+    @Override
+    public boolean isOnDisk(long index) {
+        return index <= new DivisionLog(() -> Optional.of(division), log).flushIndex();
+    }
+
     /** Notes, durably, that nothing behind an entry was applied, nor will be without a note: by the thread that applies. */
     @Override
     public void parked(long lastApplied) throws IOException {

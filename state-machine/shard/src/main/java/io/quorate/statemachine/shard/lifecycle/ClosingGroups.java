@@ -28,6 +28,9 @@ public final class ClosingGroups {
     /** Longer than any healthy disk or application takes. */
     public static final Duration PATIENCE = Duration.ofSeconds(30);
 
+    /** For the checkpoints of all replicas of a stopping node. With the drain and {@link #ANSWERS}, it fits a grace period of 30 s. */
+    public static final Duration CHECKPOINTS = Duration.ofSeconds(10);
+
     /** A leader without a majority gives up before, and a healthy one has answered before. */
     private static final Duration ANSWERS = Duration.ofSeconds(5);
 

@@ -10,7 +10,10 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.engine.ThreadOwner;
+import io.quorate.wal.engine.ThreadOwner.Stop;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,6 +24,8 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -56,6 +61,8 @@ public final class ServedReplicas {
 
     /** The keys of {@link #served} by engine, and those of groups that failed to open. */
     private final Map<String, Set<UUID>> byEngine = new ConcurrentHashMap<>();
+
+    private volatile Optional<Duration> checkpointTimeout = Optional.of(ClosingGroups.CHECKPOINTS);
 
     ServedReplicas(PeerId self, AdmittedGroups groups, ActiveReplicas activity) {
         this.activity = activity;
@@ -256,6 +263,28 @@ public final class ServedReplicas {
             replica.close();
             groups.engines().of(shard).close(group);
         }
+    }
+
+    /** Sets how long the node's stop may take for all its checkpoints. Without a time, it writes none, as if the node were killed. */
+    public void setCheckpointTimeoutOnClose(Optional<Duration> timeout) {
+        checkpointTimeout = timeout;
+    }
+
+    /** Refuses new appends, waits for those in consensus, and lets each replica write a checkpoint when its engine closes it. */
+    void beginStop(ReplicaTable table, ThreadOwner threads) {
+        replicas().forEach(HostedShard::close);
+        ClosingGroups.awaitAnswers(all().stream().map(Served::shard).toList());
+        checkpointTimeout.ifPresent(timeout -> {
+            long deadline = System.nanoTime() + timeout.toNanos();
+            ThreadFactory writers = threads.tasks(self.node() + "-final-checkpoint", Stop.INTERRUPT);
+            Executor writer = task -> writers.newThread(task).start();
+            for (Served hosted : all()) {
+                // The checkpoint of a damaged replica could inherit the damage, and displace an intact one.
+                if (table.stateOf(hosted.shard().descriptor()).damage().isEmpty()) {
+                    hosted.driver().finalCheckpoint().request(writer, deadline);
+                }
+            }
+        });
     }
 
     /** Forgets a replica that is closed. */

@@ -464,16 +464,14 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
         return executors;
     }
 
-    /** Refuses new appends, waits for those in consensus, closes the engines and the port, and answers all that still waits. */
+    /** Refuses new appends, waits for those in consensus, writes checkpoints, closes the engines and the port, and answers all that still waits. */
     @Override
     public void close() throws IOException {
         stopping = true;
         authority.close();
         checks.close();
         lives.stop();
-        lives.served().replicas().forEach(HostedShard::close);
-        ClosingGroups.awaitAnswers(
-                lives.served().all().stream().map(ServedReplicas.Served::shard).toList());
+        lives.served().beginStop(lives.table(), executors.threads());
         try {
             closeEngines();
         } finally {

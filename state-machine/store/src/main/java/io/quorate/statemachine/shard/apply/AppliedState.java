@@ -323,6 +323,11 @@ public final class AppliedState {
         return live;
     }
 
+    /** Returns false before the first opening has succeeded, and after the close. */
+    boolean isOpen() {
+        return store != null && replica != null;
+    }
+
     /** Returns false for a user's own kind of store, whose directory is not ours to write to. */
     boolean ownsLiveDirectory() {
         return store instanceof StagingStore;
@@ -331,6 +336,7 @@ public final class AppliedState {
     /** Ends the feed. A long entry may delay the {@link #close}, and a kill during that wait does not count against the entry. */
     public void beginClose() {
         feed.close();
+        upkeep.beginClose();
         stopCountingDeaths();
     }
 

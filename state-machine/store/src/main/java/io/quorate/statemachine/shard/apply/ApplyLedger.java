@@ -16,6 +16,11 @@ public interface ApplyLedger extends GatheredEntries.Log {
     /** Returns true if the engine is closing the group and waits for the thread that applies. */
     boolean isClosing();
 
+    /** Returns true if the replica's own log has an applied entry on disk. Raft may apply one that only the other voters have there. */
+    default boolean isOnDisk(long index) {
+        return true;
+    }
+
     /** The state was opened at an index, in a live directory where the ledger may keep a file until the next opening. */
     default void liveDirectoryWiped(long index) throws IOException {}
 

@@ -45,6 +45,7 @@ public final class ReplicaDriver implements GroupListener {
     private final KeptLog kept;
     private final Work applying;
     private final Work opening;
+    private final FinalCheckpoint finalCheckpoint;
 
     private volatile String name;
     private volatile GroupEvents events;
@@ -63,6 +64,7 @@ public final class ReplicaDriver implements GroupListener {
         this.applying = Work.of("apply", state.descriptor().shard(), Work.Pace.PROMPT);
         this.opening = Work.of("opening the state", state.descriptor().shard(), Work.Pace.STEADY);
         this.name = state.descriptor().shard().value();
+        this.finalCheckpoint = new FinalCheckpoint(state, health, index -> ledger.isOnDisk(index), this::checkpoint);
     }
 
     /** Sets who is told of events, before the engine makes its first call. */
@@ -86,6 +88,10 @@ public final class ReplicaDriver implements GroupListener {
 
     public ReplicaHealth health() {
         return health;
+    }
+
+    public FinalCheckpoint finalCheckpoint() {
+        return finalCheckpoint;
     }
 
     @Override
@@ -165,10 +171,11 @@ public final class ReplicaDriver implements GroupListener {
             return Optional.of(gathered.apply(entry, last));
         } catch (RuntimeException | IOException | Error e) {
             halt(entry.index(), e);
-            return Optional.empty();
         } finally {
             call.end();
         }
+        finalCheckpoint.afterHalt();
+        return Optional.empty();
     }
 
     /** Moves past an entry of the engine's own. */
@@ -466,6 +473,7 @@ public final class ReplicaDriver implements GroupListener {
     @Override
     public void close() {
         flush();
+        finalCheckpoint.beforeClose();
         state.close();
         if (ledger != null) {
             ledger.release();

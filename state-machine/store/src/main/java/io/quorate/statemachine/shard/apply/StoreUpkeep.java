@@ -41,6 +41,11 @@ public final class StoreUpkeep {
         store = open instanceof ManagedStore managed ? Optional.of(managed) : Optional.empty();
     }
 
+    /** As {@link ManagedStore#beginClose}. */
+    void beginClose() {
+        store.ifPresent(ManagedStore::beginClose);
+    }
+
     public void useReaders(Executor ofNode) {
         readers = ofNode;
     }

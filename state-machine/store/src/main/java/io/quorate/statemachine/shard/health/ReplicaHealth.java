@@ -23,6 +23,7 @@ public final class ReplicaHealth {
     private volatile LogDemand logDemand = new LogDemand() {};
 
     private String parked;
+    private Optional<Throwable> haltCause = Optional.empty();
     /** Where it is parked, if it is so since the application failed, or that entry is held. */
     private Optional<HaltedEntry> poison = Optional.empty();
 
@@ -65,6 +66,7 @@ public final class ReplicaHealth {
         } else if (cause instanceof EntryHeldException held) {
             poison = Optional.of(new HaltedEntry(held.lsn(), index, held.checksum(), true, "held"));
         }
+        haltCause = Optional.of(cause);
         ranOutOfSpace |= OutOfSpace.isCauseOf(cause);
         diverged |= cause instanceof SkippedEntryAppliedException;
         parked = diverged
@@ -82,6 +84,11 @@ public final class ReplicaHealth {
 
     public synchronized Optional<HaltedEntry> poison() {
         return poison;
+    }
+
+    /** Returns the latest reason for which the replica is halted. */
+    public synchronized Optional<Throwable> haltCause() {
+        return haltCause;
     }
 
     public synchronized boolean isParked() {
@@ -110,6 +117,7 @@ public final class ReplicaHealth {
     public synchronized boolean unpark() {
         boolean was = parked != null;
         parked = null;
+        haltCause = Optional.empty();
         poison = Optional.empty();
         diverged = false;
         notifyAll();
@@ -142,6 +150,11 @@ public final class ReplicaHealth {
     /** Returns true if the log failed for another reason than a full disk. Reopening it could count entries that never reached the disk. */
     public synchronized boolean isLogBroken() {
         return logBroken;
+    }
+
+    /** Returns false if the log has failed, or if the state is damaged, disputed or not this process's to write. */
+    public synchronized boolean trustsItsFiles() {
+        return !logBroken && !diverged && refusal.isEmpty();
     }
 
     /** What stands still now, if anything; returns what did before. */
