@@ -38,20 +38,18 @@ public final class IdleStores {
     private final BooleanSupplier diskFull;
     private final int keptOpen;
 
-    /** @param diskFull no store is closed while this is true, because closing and opening both write */
+    /** @deprecated This ignores the node's heap budget. Pass its {@link HeapShares}. */
+    @Deprecated
     public IdleStores(BooleanSupplier diskFull) {
         this(diskFull, HeapShares.ofJvm());
     }
 
+    /** @param diskFull no store is closed while this is true, because closing and opening both write */
     public IdleStores(BooleanSupplier diskFull, HeapShares heap) {
         this(System::nanoTime, diskFull, KEPT_OPEN, heap);
     }
 
-    IdleStores(LongSupplier nanoTime, BooleanSupplier diskFull, int keptOpen) {
-        this(nanoTime, diskFull, keptOpen, HeapShares.ofJvm());
-    }
-
-    private IdleStores(LongSupplier nanoTime, BooleanSupplier diskFull, int keptOpen, HeapShares heap) {
+    IdleStores(LongSupplier nanoTime, BooleanSupplier diskFull, int keptOpen, HeapShares heap) {
         this.spareBytes = new Semaphore((int) Math.min(Integer.MAX_VALUE, heap.bytesOf(Share.SLEEPING_STORES)));
         this.nanoTime = nanoTime;
         this.diskFull = diskFull;

@@ -13,6 +13,7 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -166,7 +167,8 @@ class DiskFullTest {
     @ValueSource(ints = {0, 1, 2, 3})
     void aClosedIdleStoreIsReadOnAFullDisk(int freeBlocks) throws IOException {
         AtomicLong nanos = new AtomicLong();
-        IdleStores idle = new IdleStores(() -> nanos.addAndGet(TimeUnit.HOURS.toNanos(1)), () -> false, 0);
+        IdleStores idle =
+                new IdleStores(() -> nanos.addAndGet(TimeUnit.HOURS.toNanos(1)), () -> false, 0, HeapShares.ofJvm());
         ReplicaHealth health = new ReplicaHealth();
         Map<Bytes, Bytes> rows = Map.of(States.key(0), States.noise(0, 10), States.key(1), States.noise(1, 300_000));
         try (StateStore store = idle.manage(

@@ -10,6 +10,7 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,7 +37,7 @@ class IdleStoresTest {
     private final AtomicBoolean quiet = new AtomicBoolean();
     private final AtomicBoolean backlog = new AtomicBoolean();
     private final AtomicBoolean full = new AtomicBoolean();
-    private final IdleStores idle = new IdleStores(nanos::get, full::get, 0);
+    private final IdleStores idle = new IdleStores(nanos::get, full::get, 0, HeapShares.ofJvm());
     private final List<StateStoreException> failures = new ArrayList<>();
     private StateStore store;
     private StateView view;

@@ -11,6 +11,7 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -186,7 +187,7 @@ class RangeModelTest {
         private final Path root;
         private final Kind kind;
         private final RocksDbStateStoreFactory factory;
-        private final IdleStores idle = new IdleStores(() -> false);
+        private final IdleStores idle = new IdleStores(() -> false, HeapShares.ofJvm());
         private ScriptedReplica replica;
         private Optional<Path> checkpoint = Optional.empty();
         private NavigableMap<Bytes, Bytes> checkpointed = new TreeMap<>();

@@ -14,6 +14,7 @@ import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.ship.OwnedKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class RowCacheModel implements AutoCloseable {
     private final StateStore neighbour;
     private final Deque<Still> snapshots = new ArrayDeque<>();
     private final List<Saved> checkpoints = new ArrayList<>();
-    private final IdleStores idle = new IdleStores(this::advanceClock, () -> false, 0);
+    private final IdleStores idle = new IdleStores(this::advanceClock, () -> false, 0, HeapShares.ofJvm());
     private long nanos;
     private ScriptedReplica replica;
     private NavigableMap<Bytes, Bytes> rows = new TreeMap<>();

@@ -13,6 +13,7 @@ import io.quorate.statemachine.store.StateStore;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -41,7 +42,7 @@ class SleepingStoreTest {
 
     private final RocksDbStateStoreFactory factory = new RocksDbStateStoreFactory(RocksDbMemory.local());
     private final AtomicLong nanos = new AtomicLong();
-    private final IdleStores idle = new IdleStores(nanos::get, () -> false, 0);
+    private final IdleStores idle = new IdleStores(nanos::get, () -> false, 0, HeapShares.ofJvm());
     private final List<StateStoreException> failures = new ArrayList<>();
 
     @TempDir
