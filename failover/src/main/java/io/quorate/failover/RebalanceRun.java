@@ -104,8 +104,8 @@ public final class RebalanceRun implements Procedure<RebalanceReport> {
                 + (moving ? "; " + RebalanceState.LEFT_TO_PLANNER : ""));
     }
 
-    private void poll(boolean onlyLook) {
-        Rebalancing now = planner.ask(new Rebalance(onlyLook, state.seenId(), state.barred()));
+    private void poll(boolean dryRun) {
+        Rebalancing now = planner.ask(new Rebalance(dryRun, state.seenId(), state.barred()));
         RebalanceState next = state.from(now.lastId());
         for (BegunMove move : now.begun()) {
             follow(move, next.barred().size() + 1, now.forecast().moves().size());

@@ -74,7 +74,7 @@ public final class Backups {
         return inspect().stream().map(BackupCondition::backup).toList();
     }
 
-    /** As {@link #list}, with what is known of each backup. It looks whether the objects are there, but reads only the manifests. */
+    /** As {@link #list}, with what is known of each backup. It checks whether the objects are there, but reads only the manifests. */
     public List<BackupCondition> inspect() {
         try {
             return place(report()).inspect(System.currentTimeMillis());

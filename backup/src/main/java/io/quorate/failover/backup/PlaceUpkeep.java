@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Looks after the place of one schedule, after each run and between runs. Not thread-safe.
+ * Maintains the place of one schedule, after each run and between runs. Not thread-safe.
  *
  * <ol>
  *   <li>It surveys the place, and then lets the metadata confirm that this node runs the schedule.

@@ -76,7 +76,7 @@ final class ReadBack {
                 intervalMillis,
                 SPARE_TIME * BackgroundRead.OLD_BACKUP.timeFor(sizeBytes).toMillis());
         LongPredicate isRecent = millis -> millis > 0 && Math.abs(nowMillis - millis) < spanMillis;
-        // Only the newest backup goes before all others, so that new ones cannot keep an old one from its turn.
+        // Only the newest backup goes before all others, so that new ones cannot starve an old one.
         backups.subList(Math.min(1, backups.size()), backups.size()).sort(Comparator.comparingLong(ReadBack::sinceOf));
         for (SurveyedBackup backup : backups) {
             boolean isDue = !isRecent.test(sinceOf(backup)) || backup.isGood() && hasDamagedPiece(backup);

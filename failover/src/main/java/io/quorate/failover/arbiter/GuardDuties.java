@@ -22,7 +22,7 @@ import java.util.concurrent.Future;
 final class GuardDuties implements AutoCloseable {
     private static final long TICK_MILLIS = 200;
 
-    /** @param epoch of a standby's leader; 0 for a primary's replica, whose lease does not depend on who leads */
+    /** @param epoch of a standby's leader; 0 for a primary's replica, whose lease does not depend on which replica leads */
     private record DutyKey(GuardedShard shard, UUID guard, long epoch) {}
 
     private final ModuleContext node;

@@ -43,7 +43,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/** One replica as the node sees it. It runs once it has an origin: at once as a founder, or when it is added. Thread-safe. */
+/** One replica as the node sees it. It runs once it has an origin: at once as an initial member, or when it is added. Thread-safe. */
 final class GossipGroup implements MultiMasterGroup {
     private static final long MIN_CATCH_UP_BYTES = 256 << 10;
 

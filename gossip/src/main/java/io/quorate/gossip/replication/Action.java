@@ -4,7 +4,7 @@ import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.List;
 
-/** What a {@link GossipReplica} asks of its caller, who must begin the actions in their order. */
+/** What a {@link GossipReplica} asks of its caller, which must begin the actions in their order. */
 public sealed interface Action {
     /** Append the items, sync, and call {@link GossipReplica#persisted}. At most one is outstanding. */
     record Persist(List<StoredItem> items) implements Action {}

@@ -102,7 +102,7 @@ final class CausalLog {
         }
     }
 
-    /** Accepts the held batches whose turn has come. */
+    /** Accepts the held batches whose predecessors have arrived. */
     void release() {
         boolean progress = heldBytes > 0;
         while (progress) {

@@ -79,7 +79,7 @@ final class Prober {
         }
     }
 
-    /** Probes out of turn, once a period at most. A broken connection alone never makes a suspect. */
+    /** Probes outside the regular order, once a period at most. A broken connection alone never makes a suspect. */
     void connectionBroke(String address) {
         if (state.now < nextHintAt
                 || probes.values().stream()

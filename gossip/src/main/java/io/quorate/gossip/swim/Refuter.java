@@ -7,7 +7,7 @@ import io.quorate.wal.membership.MembershipCounter;
 import java.util.Optional;
 
 /**
- * Answers claims about this member by raising its incarnation number. A claim that it lives at another address is either left over from
+ * Answers claims about this member by raising its incarnation number. A claim that it has another address is either left over from
  * before a move, or comes from a second process with the same id. So this member pings that address first, and yields while it answers.
  */
 final class Refuter {

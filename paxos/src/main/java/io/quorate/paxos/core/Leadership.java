@@ -13,7 +13,7 @@ import java.util.Optional;
 final class Leadership {
     final Ballot ballot;
     final Replication replication;
-    final Reads reads;
+    final ReadProbes reads;
 
     private final Context context;
     private final SlotLog log;
@@ -54,7 +54,7 @@ final class Leadership {
         progressAt = context.now;
         fellBackAt = context.now;
         replication = new Replication(context, log, ballot);
-        reads = new Reads(context, ballot, replication.followers(), configuration);
+        reads = new ReadProbes(context, ballot, replication.followers(), configuration);
         acceptor.follow(ballot);
         won.recover(coding).forEach(entry -> place(entry, List.of()));
         opening = replication.last();

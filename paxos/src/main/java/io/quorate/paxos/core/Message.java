@@ -9,7 +9,7 @@ import java.util.Optional;
  */
 public sealed interface Message {
     /**
-     * The sender does not lead and asks who does. This is also the poll before an election, which changes no promise.
+     * The sender does not lead and asks which replica does. This is also the poll before an election, which changes no promise.
      *
      * @param bid positive if the sender wants to lead; of two that ask at once, the lower bid waits
      */

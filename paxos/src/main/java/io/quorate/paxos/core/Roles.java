@@ -162,7 +162,7 @@ final class Roles {
 
     void confirmed(PeerId from, Message.Confirmed confirmed) {
         if (leadership != null && leadership.ballot.equals(confirmed.ballot())) {
-            Reads reads = leadership.reads;
+            ReadProbes reads = leadership.reads;
             leadership.replication.follower(from).ifPresent(follower -> reads.confirmed(follower, confirmed.number()));
         }
     }

@@ -279,7 +279,7 @@ public final class ClusterApi implements NodeModule {
         }
     }
 
-    /** Runs an operation that decodes the body, which has to wait for its turn if that is large. */
+    /** Runs an operation that decodes the body, which has to wait for a permit if that is large. */
     private CompletableFuture<HttpReply> decoding(HttpCall call, Supplier<CompletableFuture<HttpReply>> operation) {
         return call.body().length() <= BodyDecoders.LARGE_BYTES
                 ? operation.get()

@@ -17,7 +17,7 @@ import java.util.function.LongSupplier;
  * writes. Thread-safe; it never blocks.
  */
 final class RouteTable {
-    private static final long PATIENCE_MILLIS = 1000;
+    private static final long TIMEOUT_MILLIS = 1000;
 
     /** @param failing whether the metadata did not answer, in which case no request waits for it */
     private record Known(Route route, long atNanos, boolean failing) {}
@@ -51,7 +51,7 @@ final class RouteTable {
         }
         return lookUp(name)
                 .copy()
-                .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> {
                     markFailing(name, last);
                     return Optional.of(last.route());
@@ -71,7 +71,7 @@ final class RouteTable {
     CompletableFuture<Optional<Route>> freshOrKnown(ShardId name) {
         return fresh(name)
                 .copy()
-                .orTimeout(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
+                .orTimeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .exceptionally(failure -> peek(name));
     }
 

@@ -92,7 +92,7 @@ public final class HttpCall {
         return caller;
     }
 
-    /** Returns who the caller is, for a check in another cluster. */
+    /** Returns the caller's identity, for a check in another cluster. */
     public Credential credential() {
         return Credential.of(caller, guard.access());
     }

@@ -11,7 +11,7 @@ public enum Lane {
     STATUS(32, 256, 100, 0),
     /** These requests are written to the audit log. */
     ADMIN(8, 64, 20, 64 << 10),
-    /** Limits writers on {@link #ADMIN} routes, so that those who wait for a shard do not lock out the operator who repairs it. */
+    /** Limits writers on {@link #ADMIN} routes, so that requests that wait for a shard do not lock out the operator who repairs it. */
     CONFIRMATIONS(32, 256, 20, 0),
     /** Reads and writes of a shard's data. They hold no thread. */
     KEYS(4096, 0, 100_000, 2 << 20),

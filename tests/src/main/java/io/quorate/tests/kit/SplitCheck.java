@@ -174,7 +174,7 @@ final class SplitCheck {
         }
     }
 
-    /** Fires each timer in the whole shard, and looks whether it changes rows that only the half without that timer has. */
+    /** Fires each timer in the whole shard, and checks whether it changes rows that only the half without that timer has. */
     private void checkSweepers(int batch, Observation whole, Half first, Half second) {
         if (whole.timers().isEmpty()) {
             return;

@@ -22,13 +22,13 @@ class PlantedHealthBugsTest {
             stripe.ChunkHealth # && removed.test(node) # && false # stripe.ChunkHealthTest # aRemovedNodeCannotReturnWithItsChunks
             node.ops.ReceiverHealth # now.problem().isPresent() # now.failures() > 0 # node.ops.ReceiverHealthTest \
                 # aReceiverThatHasNotAnsweredThisLeaderDoesNotCountAlthoughNothingHasFailed
-            node.watch.Outbox # file.write(now); # file.write(List.of()); # node.watch.OutboxTest \
+            node.watch.NoteOutbox # file.write(now); # file.write(List.of()); # node.watch.NoteOutboxTest \
                 # aNoteThatTheMetadataHasNotTakenSurvivesARestartUntilItIsWithdrawn
-            node.watch.Outbox # entry.storedIn() == board.generation() # entry.storedIn() > 0 # node.watch.OutboxTest \
+            node.watch.NoteOutbox # entry.storedIn() == board.generation() # entry.storedIn() > 0 # node.watch.NoteOutboxTest \
                 # openNotesOfAnyWriterOutliveARestartAndRebuiltMetadata
-            node.watch.Outbox # && board.hasSettled( # && false && board.hasSettled( # node.watch.OutboxTest \
+            node.watch.NoteOutbox # && board.hasSettled( # && false && board.hasSettled( # node.watch.NoteOutboxTest \
                 # aSettledNoteDoesNotComeBackButANewEventDoes
-            node.watch.Outbox # if (failure.kind().mayPass()) # if (true) # node.watch.OutboxTest # oneUndeliverableNoteHoldsUpNoOther
+            node.watch.NoteOutbox # if (failure.kind().mayPass()) # if (true) # node.watch.NoteOutboxTest # oneUndeliverableNoteHoldsUpNoOther
             """)
     void theBugIsCaught(
             String patched, String before, String after, String test, String method, @TempDir Path directory)

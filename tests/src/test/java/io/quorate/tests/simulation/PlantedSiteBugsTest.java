@@ -20,7 +20,7 @@ class PlantedSiteBugsTest {
 
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '#', textBlock = """
-            statemachine.lineage.core.Declarations # new Fact.StripedFiles(hasFiles) # new Fact.StripedFiles(false) # NO_SILENT_LOSS
+            statemachine.lineage.core.PrimaryFacts # new Fact.StripedFiles(hasFiles) # new Fact.StripedFiles(false) # NO_SILENT_LOSS
             statemachine.lineage.core.FamilyMember # family.isDetached(side()) ? next.withCopy(promoted) # false ? next.withCopy(promoted) # ONE_WRITABLE_SIDE
             statemachine.lineage.core.FamilyMember # withPresence(withRecovery(family, nowMillis), # withPresence(family, # ONE_WRITABLE_SIDE
             statemachine.lineage.core.Neighbors # .or(this::inheritedFence) # .or(Optional::empty) # ONE_WRITABLE_SIDE

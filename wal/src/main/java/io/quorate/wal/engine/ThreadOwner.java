@@ -174,7 +174,7 @@ public final class ThreadOwner {
     }
 
     /**
-     * Returns a thread with exactly this name, which the caller starts. It runs even if the owner has stopped, because somebody may wait
+     * Returns a thread with exactly this name, which the caller starts. It runs even if the owner has stopped, because a caller may wait
      * for its result; with {@link Stop#INTERRUPT}, it is then interrupted from the beginning.
      */
     public Thread task(String name, Stop stop, Runnable work) {

@@ -39,7 +39,7 @@ public final class GossipBenchmark {
     private static final ShardId SHARD = new ShardId("bench");
     private static final int NODES = 3;
     private static final int OUTSTANDING = 768;
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     private static final long POLL_NANOS = 2_000_000;
     private static final long PROBE_PAUSE_NANOS = 20_000_000;
 
@@ -102,7 +102,7 @@ public final class GossipBenchmark {
     /** Runs it, and ends the processes. */
     public Report run(LaunchSettings launch) throws IOException, InterruptedException {
         try (NodeProcesses nodes = launch.nodes(NODES, "");
-                ClusterAdmin admin = nodes.admin(NODES, PATIENCE, log::info)) {
+                ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
             nodes.found(admin, NODES, NODES);
             admin.typed().createShard(SHARD, "kv", List.of(), NODES, Consensus.GOSSIP);
             nodes.addresses(NODES).forEach(address -> clients.add(connect(address)));
@@ -113,7 +113,7 @@ public final class GossipBenchmark {
     }
 
     private static QuorateClient connect(String address) {
-        return QuorateClient.create(ClientConfig.of(address).withTimeout(PATIENCE));
+        return QuorateClient.create(ClientConfig.of(address).withTimeout(TIMEOUT));
     }
 
     private Report measure(NodeProcesses nodes) throws IOException, InterruptedException {
@@ -161,7 +161,7 @@ public final class GossipBenchmark {
         nodes.restart(NODES);
         nodes.awaitListening(NODES);
         // A client would move to another replica while this one opens the shard, so the node is asked by its address.
-        try (ClusterAdmin admin = nodes.admin(NODES, PATIENCE, log::info)) {
+        try (ClusterAdmin admin = nodes.admin(NODES, TIMEOUT, log::info)) {
             await(() -> last.stream().allMatch(marker -> holds(admin, nodes.address(NODES), marker)));
         }
         return System.nanoTime() - start;
@@ -230,9 +230,9 @@ public final class GossipBenchmark {
     private static void await(BooleanSupplier condition) {
         long start = System.nanoTime();
         while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > PATIENCE.toNanos()) {
+            if (System.nanoTime() - start > TIMEOUT.toNanos()) {
                 throw new ProcessFailedException(
-                        "a write did not reach every replica within " + DurationText.format(PATIENCE));
+                        "a write did not reach every replica within " + DurationText.format(TIMEOUT));
             }
             // The error stays below a hundredth of a long wait.
             LockSupport.parkNanos(Math.max(POLL_NANOS, (System.nanoTime() - start) / 100));

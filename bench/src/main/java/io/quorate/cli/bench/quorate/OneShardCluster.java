@@ -26,7 +26,7 @@ public final class OneShardCluster implements KeyValueCluster {
     private static final Logger log = LoggerFactory.getLogger(OneShardCluster.class);
     private static final ShardId SHARD = new ShardId("bench");
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
-    /** A voter that is at most so many entries behind the leader, as one after the other was asked, has caught up. */
+    /** A voter that lags by at most this many entries has caught up. The replicas are not asked at the same instant. */
     private static final long CLOSE_ENTRIES = 2_000;
 
     private final NodeProcesses nodes;

@@ -62,11 +62,11 @@ final class RecoveryReport {
         if (shard.shard().consensus().isMultiMaster()) {
             return copy.peer().node() + " has applied " + copy.applied() + " writes";
         }
-        String who = copy.peer().node() + " ("
+        String replica = copy.peer().node() + " ("
                 + copy.role().map(RecoveryReport::word).orElse("former member") + ")";
         return copy.role().equals(Optional.of(Role.WITNESS))
-                ? who + " has a log, but no state"
-                : who + " has applied lsn " + copy.applied() + "; later entries in its log: " + copy.tailEntries();
+                ? replica + " has a log, but no state"
+                : replica + " has applied lsn " + copy.applied() + "; later entries in its log: " + copy.tailEntries();
     }
 
     static String text(RecoveryResult result) {

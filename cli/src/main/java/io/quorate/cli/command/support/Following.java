@@ -26,7 +26,7 @@ public final class Following {
     /**
      * What a command asks of the cluster.
      *
-     * @param obstacle why the cluster must not start it for this caller, who may still follow it if it runs
+     * @param obstacle why the cluster must not start it for this caller, which may still follow it if it runs
      * @param subject the fields that {@code --detach --json} prints beside the operation's id
      */
     public record Request(

@@ -18,8 +18,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Loopback ports that nobody listens on at this moment, and that the system gives to nobody who does not ask for them: while a process
- * is down, an outgoing connection could take its port otherwise, even one that tries to reach it.
+ * Finds free loopback ports outside the system's ephemeral range. While a process is down, an outgoing connection could otherwise take
+ * its port, even a connection that tries to reach that process.
  */
 public final class LoopbackPorts {
     private static final int LOWEST = 10_000;

@@ -107,7 +107,7 @@ public enum AdminError {
 
     // Nodes and members.
 
-    /** The nodes belong to a cluster that other nodes have founded. */
+    /** The nodes belong to a cluster that other nodes have bootstrapped. */
     FOUNDED(Retry.LASTS, Effect.NONE),
     /** Two nodes have one name. */
     DUPLICATE_NODE(Retry.LASTS, Effect.NONE),

@@ -63,7 +63,7 @@ abstract class RetryingSender implements Runnable, SlotSender {
         try {
             TimeUnit.NANOSECONDS.sleep(backoff.pause(Math.max(0, failed - 1), random));
         } catch (InterruptedException e) {
-            closed = true; // nobody else interrupts it
+            closed = true; // no other thread interrupts it
         }
     }
 

@@ -4,13 +4,13 @@ import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
 import io.quorate.statemachine.lineage.core.ArbiterLoss;
-import io.quorate.statemachine.lineage.core.Declarations;
 import io.quorate.statemachine.lineage.core.Endings;
 import io.quorate.statemachine.lineage.core.Family;
 import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.statemachine.lineage.core.FamilyMember;
 import io.quorate.statemachine.lineage.core.Neighbors;
 import io.quorate.statemachine.lineage.core.Partner;
+import io.quorate.statemachine.lineage.core.PrimaryFacts;
 import io.quorate.statemachine.lineage.core.Receiver;
 import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.statemachine.lineage.core.SideState;
@@ -155,13 +155,13 @@ public record FamilyFindings(FamilyMember member, Family family) {
                                         "detach",
                                         own.value(),
                                         "--name",
-                                        Declarations.slotNameOf(foreign.side()))
+                                        PrimaryFacts.slotNameOf(foreign.side()))
                                 .explained("If that shard is unrelated, end this finding instead.")));
     }
 
     /** @param receivers where this primary's slots ship to */
     List<ClusterFinding> ofStandbys(List<Receiver> receivers) {
-        Declarations declared = new Declarations(member, family);
+        PrimaryFacts declared = new PrimaryFacts(member, family);
         return Stream.concat(
                         declared.unfedStandbys(receivers).stream()
                                 .map(link -> ofUnfed(link, member.splitAfter().isPresent())),
@@ -183,7 +183,7 @@ public record FamilyFindings(FamilyMember member, Family family) {
             boolean split = endings.predecessorOf(member.history())
                     .filter(endings::isSplit)
                     .isPresent();
-            new Declarations(member, family)
+            new PrimaryFacts(member, family)
                     .unfedStandbys(receivers).stream()
                             .filter(link ->
                                     neighbors.own().linkOf(link.standby()).isEmpty())
@@ -194,7 +194,7 @@ public record FamilyFindings(FamilyMember member, Family family) {
 
     /** @param split whether the standby is that of a split shard, to which the halves cannot ship */
     private ClusterFinding ofUnfed(Link link, boolean split) {
-        String slot = Declarations.slotNameOf(link.standby());
+        String slot = PrimaryFacts.slotNameOf(link.standby());
         List<String> attach = new ArrayList<>(List.of("standby", "attach", shard()));
         attach.add(String.join(",", link.attachment().addresses()));
         attach.addAll(List.of("--as", link.standby().shard().value(), "--name", slot));
@@ -207,7 +207,7 @@ public record FamilyFindings(FamilyMember member, Family family) {
                 Code.STANDBY_STOPPED,
                 "",
                 shard(),
-                "shard " + shard() + ": " + Declarations.describeUnfed(link),
+                "shard " + shard() + ": " + PrimaryFacts.describeUnfed(link),
                 split
                         ? List.of(
                                 NextAction.inspect("The halves cannot ship to it, so give each half a standby."),
@@ -225,7 +225,7 @@ public record FamilyFindings(FamilyMember member, Family family) {
                 List.of(
                         NextAction.WAIT,
                         NextAction.inspect("Let the two clusters reach each other, or keep the standby off."),
-                        NextAction.run("standby", "detach", shard(), "--name", Declarations.slotNameOf(link.standby()))
+                        NextAction.run("standby", "detach", shard(), "--name", PrimaryFacts.slotNameOf(link.standby()))
                                 .explained("If it is permanently lost, give it up.")));
     }
 }

@@ -18,16 +18,24 @@ import java.util.function.Supplier;
 /** Decides from the metadata whether a sealed shard may send its data to a half. Thread-safe; blocking. */
 public record HalfRefills(Supplier<ClusterCalls> connect) {
     /**
-     * A split needs that until it has changed the routes, and a recovery may have lost a half's copy. Any other standby under a half's name was
-     * created later, as by a rejoin, and would get outdated data with the keys of both halves. A generation keeps the recoveries of its
-     * predecessors, so after the first one, only a split that the recovery has reopened proves the need.
+     * Returns whether a half needs the data of the shard that was split. It does in three cases:
+     *
+     * <ol>
+     *   <li>A route still names the sealed shard, so the split has not finished.
+     *   <li>The half that the split created has been recovered, and may have lost its copy.
+     *   <li>The half was created again and recovered at some time, and the split is open. A generation also counts the recoveries of earlier
+     *       shards of that name, so only a split that the recovery has reopened shows that this one was recovered.
+     * </ol>
+     *
+     * <p>Any other standby under a half's name was created later, as by a rejoin. It would get outdated data, with the keys of both halves.
      */
     public static boolean isNeeded(
             ShardId sealed, Collection<Route> routes, Optional<HandOverPlan> plan, Generation half) {
-        return routes.stream().anyMatch(route -> route.shards().contains(sealed))
-                || !half.equals(half.created())
-                        && (half.created().equals(Generation.FIRST)
-                                || plan.filter(it -> !it.isDone()).isPresent());
+        boolean stillRouted = routes.stream().anyMatch(route -> route.shards().contains(sealed));
+        boolean recovered = !half.equals(half.created());
+        boolean original = half.created().equals(Generation.FIRST);
+        boolean splitIsOpen = plan.filter(it -> !it.isDone()).isPresent();
+        return stillRouted || recovered && (original || splitIsOpen);
     }
 
     /** Returns false while the metadata cannot be read. The sender asks again. */

@@ -7,7 +7,6 @@ import io.quorate.statemachine.cluster.metadata.PossibleLoss;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.lineage.core.ArbiterLoss;
-import io.quorate.statemachine.lineage.core.Declarations;
 import io.quorate.statemachine.lineage.core.Family;
 import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.statemachine.lineage.core.FamilyKey;
@@ -17,6 +16,7 @@ import io.quorate.statemachine.lineage.core.LineageEvent;
 import io.quorate.statemachine.lineage.core.LineageEvent.Tick;
 import io.quorate.statemachine.lineage.core.Neighbors;
 import io.quorate.statemachine.lineage.core.Partner;
+import io.quorate.statemachine.lineage.core.PrimaryFacts;
 import io.quorate.statemachine.lineage.core.ShardView;
 import io.quorate.statemachine.lineage.core.Side;
 import io.quorate.statemachine.lineage.core.Successor;
@@ -198,7 +198,7 @@ public final class LineageKeeper {
                 false);
 
         Neighbors neighbors = neighborsOf(replica);
-        List<String> notes = new ArrayList<>(new Declarations(neighbors.member(), neighbors.own())
+        List<String> notes = new ArrayList<>(new PrimaryFacts(neighbors.member(), neighbors.own())
                 .notCarriedOver(replica.voters(), replica.receivers()));
         schedule.ifPresent(note -> notes.add(note + "; run 'quorate backup schedule' with a new place"));
         neighbors
@@ -313,7 +313,7 @@ public final class LineageKeeper {
         report(new LineageEvent.SlotDropped(replica, slot)).ifPresent(key -> {
             if (replica.member().awaitsDetachment(store.get(key), slot)) {
                 announce(key, false);
-            } else if (new Declarations(replica.member(), store.get(key)).hasHadLocalStandby()) {
+            } else if (new PrimaryFacts(replica.member(), store.get(key)).hasHadLocalStandby()) {
                 runner.share();
             }
         });

@@ -64,9 +64,9 @@ final class JoiningPeer {
      */
     static ReplicaStatus awaitInOrOut(ClusterCalls calls, ShardId shard, Peer peer, long deadline) {
         long other = peer.id().incarnation().value() == 1 ? 2 : 1;
-        PeerId nobody = new PeerId(peer.id().node(), new Incarnation(other));
+        PeerId absent = new PeerId(peer.id().node(), new Incarnation(other));
 
-        calls.onLeader(shard, MemberOps.REMOVE, new MemberOps.Remove(shard, nobody, Optional.empty()), deadline);
+        calls.onLeader(shard, MemberOps.REMOVE, new MemberOps.Remove(shard, absent, Optional.empty()), deadline);
         return calls.awaitLeader(shard, calls.deadline());
     }
 }

@@ -20,8 +20,8 @@ import io.quorate.statemachine.node.watch.CertificateWatch;
 import io.quorate.statemachine.node.watch.DutyRunner;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.NodeClaims;
+import io.quorate.statemachine.node.watch.NoteOutbox;
 import io.quorate.statemachine.node.watch.NoteSources;
-import io.quorate.statemachine.node.watch.Outbox;
 import io.quorate.statemachine.node.watch.PassingFailures;
 import io.quorate.statemachine.node.watch.StandingWatch;
 import io.quorate.statemachine.service.AdminException;
@@ -51,7 +51,7 @@ final class NodeDuties implements NodeModule {
             NodeDirectory directory,
             AccessControl access,
             NodeOperations operations,
-            Outbox outbox,
+            NoteOutbox outbox,
             NoteSources notes,
             DeferredRaises raises,
             StandbyShippers shippers,

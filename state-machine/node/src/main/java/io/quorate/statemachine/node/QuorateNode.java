@@ -46,8 +46,8 @@ import io.quorate.statemachine.node.watch.ClusterLevel;
 import io.quorate.statemachine.node.watch.MembershipWatch;
 import io.quorate.statemachine.node.watch.MetadataLink;
 import io.quorate.statemachine.node.watch.NodeClaims;
+import io.quorate.statemachine.node.watch.NoteOutbox;
 import io.quorate.statemachine.node.watch.NoteSources;
-import io.quorate.statemachine.node.watch.Outbox;
 import io.quorate.statemachine.node.watch.OutboxFile;
 import io.quorate.statemachine.node.watch.StandbyTakeover;
 import io.quorate.statemachine.raft.ApplicationCatalog;
@@ -133,7 +133,7 @@ public final class QuorateNode implements AutoCloseable {
     private final NodeDirectory directory;
     private final NodeChunks chunks;
     private final NodeStripes stripes;
-    private final Outbox outbox;
+    private final NoteOutbox outbox;
     private final NoteSources notes;
     private final NodeOperations operations;
     private volatile Optional<QuorateServices> port = Optional.empty();
@@ -291,7 +291,7 @@ public final class QuorateNode implements AutoCloseable {
             this.chunks = new NodeChunks(directory.path().resolve("chunks"), 2 * config.diskReserveBytes());
             SetAsideDirectory setAside = new SetAsideDirectory(directory.path());
             MetadataLink metadata = new MetadataLink(new Self(), connector, this::contacts);
-            this.outbox = new Outbox(
+            this.outbox = new NoteOutbox(
                     config.node(),
                     new OutboxFile(directory.path()),
                     metadata,

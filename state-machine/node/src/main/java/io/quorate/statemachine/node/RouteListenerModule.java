@@ -139,7 +139,7 @@ final class RouteListenerModule implements NodeModule, RouteFollower.Host {
         Standing standing = replica.shipping().standing();
         return new RouteFollower.Replica(
                 standing.history().lives().stream()
-                        .filter(life -> life.group().equals(replica.descriptor().groupId()))
+                        .filter(log -> log.group().equals(replica.descriptor().groupId()))
                         .map(LogLife::after)
                         .findFirst(),
                 standing.fork().filter(last -> standing.succeeded()));

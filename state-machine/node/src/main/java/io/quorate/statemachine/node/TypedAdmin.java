@@ -57,7 +57,7 @@ import java.util.stream.Stream;
 public final class TypedAdmin {
     private final ClusterCalls calls;
     private final MemberChanges members;
-    private final Duration patience;
+    private final Duration timeout;
     private final Consumer<String> progress;
 
     /** The statuses of the nodes, the errors of silent nodes by address, and the metadata's lists if they can be read. */
@@ -67,10 +67,10 @@ public final class TypedAdmin {
             Optional<List<NodeInfo>> registered,
             Optional<List<ShardInfo>> shards) {}
 
-    TypedAdmin(ClusterCalls calls, MemberChanges members, Duration patience, Consumer<String> progress) {
+    TypedAdmin(ClusterCalls calls, MemberChanges members, Duration timeout, Consumer<String> progress) {
         this.calls = calls;
         this.members = members;
-        this.patience = patience;
+        this.timeout = timeout;
         this.progress = progress;
     }
 
@@ -185,7 +185,7 @@ public final class TypedAdmin {
      * could not write them, and standbys and archives. A repeated call continues.
      *
      * @param applyVersion empty: the newest that all members have
-     * @param dryRun true only to hear who stands against it
+     * @param dryRun true only to learn which members prevent the upgrade
      */
     public Upgrade upgradeShard(ShardId shard, OptionalInt applyVersion, boolean dryRun) {
         Upgrade upgrade = new VersionRaise(calls, progress).run(shard, applyVersion, dryRun);
@@ -259,7 +259,7 @@ public final class TypedAdmin {
         return calls.onLeader(LogOps.PROMOTE, new LogOps.Promote(shard, false));
     }
 
-    /** The same for one that was filled from an archive, and takes nobody's place. */
+    /** The same for one that was filled from an archive, and replaces no primary. */
     public Switchover promoteRestored(ShardId shard) {
         return calls.onLeader(LogOps.PROMOTE, new LogOps.Promote(shard, true));
     }
@@ -331,12 +331,12 @@ public final class TypedAdmin {
 
     /** Makes a checkpoint on every member that can be reached; LSN by node. */
     public Map<String, ReplicaResult<Logged>> checkpoint(ShardId shard) {
-        return new EachReplica(calls, shard, patience).ask(LogOps.CHECKPOINT, role -> true);
+        return new EachReplica(calls, shard, timeout).ask(LogOps.CHECKPOINT, role -> true);
     }
 
     /** State digests of every member with data that can be reached, by node. */
     public Map<String, ReplicaResult<Digest>> digests(ShardId shard) {
-        return new EachReplica(calls, shard, patience).ask(LogOps.DIGEST, Role::holdsData);
+        return new EachReplica(calls, shard, timeout).ask(LogOps.DIGEST, Role::holdsData);
     }
 
     /** Returns the events that may have lost acknowledged data, and that no operator has acknowledged, oldest first. */

@@ -59,7 +59,7 @@ public record MirrorSlot(ShardId shard, String name, boolean isNew) {
         source.typed().changeSlot(shard, new SlotCommand(Operation.CONFIRM, name, position, 0));
     }
 
-    /** Drops a slot that was created for a mirror which is then refused, because it would retain the log for ever. */
+    /** Drops a slot that was created for a mirror which is then refused, because it would retain the log indefinitely. */
     void dropIfUnneeded(ClusterAdmin source) {
         if (isNew && find(source).isPresent() && !isUsed(source)) {
             source.typed().changeSlot(shard, SlotCommand.of(Operation.DROP, name));

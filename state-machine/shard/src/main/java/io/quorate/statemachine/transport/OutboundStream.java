@@ -108,7 +108,7 @@ final class OutboundStream extends ClientCall.Listener<Bytes> {
                 return false;
             }
             silent = ++silentChecks;
-            stalled = !ended && silent > limits.stallChecks() && silent > limits.stallChecks() * patience();
+            stalled = !ended && silent > limits.stallChecks() && silent > limits.stallChecks() * timeoutFactor();
             if (accepted && !ended && silentChecks >= PING_CHECKS) {
                 call.sendMessage(Frame.PING);
             }
@@ -121,7 +121,7 @@ final class OutboundStream extends ClientCall.Listener<Bytes> {
     }
 
     /** While the node's host accepts connections, the node is slow or paused, and breaking the stream would only lose its messages. */
-    private int patience() {
+    private int timeoutFactor() {
         if (!(channel instanceof PatientChannel watched)) {
             return 1;
         }

@@ -31,7 +31,7 @@ public final class KvOwnership {
         return key.startsWith(MIRROR_POSITIONS) ? Optional.empty() : owned.otherOwner(key);
     }
 
-    /** Rejects a command that writes or tests a key of another shard. A timer passes, because it would otherwise fire for ever. */
+    /** Rejects a command that writes or tests a key of another shard. A timer passes, because it would otherwise fire again and again. */
     public static Optional<Rejected> objection(OwnedKeys owned, LogRecord record) {
         if (owned.isAll() || record.kind() != EntryKind.USER || record.timer().isPresent()) {
             return Optional.empty();

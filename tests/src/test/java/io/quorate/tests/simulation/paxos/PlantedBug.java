@@ -58,7 +58,8 @@ enum PlantedBug {
                         ? coding.split(payload, context.settings.dataShares(), voters) : List.of()));"""),
             ofCore("Leadership", "boolean lostQuorum =", "boolean lostQuorum = ready &&")),
 
-    READ_WITHOUT_THE_PROBE(PaxosRule.READ_IS_CURRENT, ofCore("Reads", "return count >= majority;", "return true;")),
+    READ_WITHOUT_THE_PROBE(
+            PaxosRule.READ_IS_CURRENT, ofCore("ReadProbes", "return count >= majority;", "return true;")),
 
     PROMISE_FORGOTTEN_IN_A_RESTART(
             PaxosRule.PROMISE_NEVER_FALLS,

@@ -25,13 +25,13 @@ final class ReplicaPick {
     private Optional<String> refuser = Optional.empty();
 
     /** A replica and the generation of the shard that it serves. */
-    record Choice(String address, UUID life) {}
+    record Choice(String address, UUID incarnation) {}
 
-    void offered(String address, UUID life, long now) {
+    void offered(String address, UUID incarnation, long now) {
         if (offers.isEmpty()) {
             firstOfferNanos = now;
         }
-        offers.put(address, life);
+        offers.put(address, incarnation);
     }
 
     boolean hasOffers() {

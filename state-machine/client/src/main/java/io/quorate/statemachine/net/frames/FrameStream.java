@@ -107,7 +107,7 @@ abstract class FrameStream<I, O> {
         log.debug("a stream with {} has moved to frames", socket.channel().remoteAddress());
     }
 
-    /** Returns false if the caller, who holds the monitor, must send the message over gRPC. */
+    /** Returns false if the caller, which holds the monitor, must send the message over gRPC. */
     final boolean send(O message) {
         if (!sendsFrames) {
             sentByGrpc++;

@@ -19,10 +19,10 @@ final class SilenceDetector {
     private static final long MAX_BACKLOG_BYTES = 8 << 20;
     private static final int MAX_GRACE_CHECKS = 8;
 
-    private static final int MAX_PATIENCE_CHECKS = 60;
+    private static final int MAX_TOLERATED_CHECKS = 60;
 
-    /** The patience shrinks by one check after so many checks. */
-    private static final int PATIENCE_DECAY_CHECKS = 2;
+    /** The tolerated silence shrinks by one check after so many checks. */
+    private static final int TOLERANCE_DECAY_CHECKS = 2;
 
     /** What the connection's owner must do after a check. */
     enum Step {
@@ -45,7 +45,7 @@ final class SilenceDetector {
     private long backlogBytes;
 
     /** No trial ends a shorter silence, because the node has recently answered on this connection after half as long. */
-    private int patienceChecks;
+    private int toleratedChecks;
 
     private int checks;
 
@@ -68,7 +68,7 @@ final class SilenceDetector {
     boolean read(long writtenBytes) {
         boolean unasked = quietChecks < use.probeChecks();
         if (quietChecks >= use.suspectChecks()) {
-            patienceChecks = Math.max(patienceChecks, Math.min(MAX_PATIENCE_CHECKS, 2 * quietChecks));
+            toleratedChecks = Math.max(toleratedChecks, Math.min(MAX_TOLERATED_CHECKS, 2 * quietChecks));
         }
         everRead = true;
         readSinceCheck = true;
@@ -93,8 +93,8 @@ final class SilenceDetector {
         writtenAtCheck = writtenBytes;
         boolean quiet = !readSinceCheck && expectsAnswer(writtenBytes);
         readSinceCheck = false;
-        if (quietChecks < use.suspectChecks() && patienceChecks > 0 && ++checks % PATIENCE_DECAY_CHECKS == 0) {
-            patienceChecks--;
+        if (quietChecks < use.suspectChecks() && toleratedChecks > 0 && ++checks % TOLERANCE_DECAY_CHECKS == 0) {
+            toleratedChecks--;
         }
         if (!quiet) {
             return Step.WAIT;
@@ -132,7 +132,7 @@ final class SilenceDetector {
     void trialEnded(boolean answered) {
         if (inTrial && answered) {
             int grace = everRead ? Math.min(MAX_GRACE_CHECKS, 2 * (quietChecks - firstTrialAt)) : MAX_GRACE_CHECKS;
-            closeAt = Math.max(patienceChecks, quietChecks + 1 + grace);
+            closeAt = Math.max(toleratedChecks, quietChecks + 1 + grace);
         }
         inTrial = false;
     }

@@ -31,7 +31,7 @@ public final class MetadataFacts {
         if (!recorded.equals(Optional.of(metadata.generation()))) {
             return ClusterFacts.NONE;
         }
-        // A node leaves its shards before the cluster, and a record keeps its founders until it has a roster.
+        // A node leaves its shards before the cluster, and a record keeps its initial members until it has a roster.
         // Reading in this order keeps both true while the metadata changes.
         Set<PeerId> removed = new HashSet<>(known.removed());
         for (ObjectNode document : metadata.list(NodeRecord.PREFIX).values()) {

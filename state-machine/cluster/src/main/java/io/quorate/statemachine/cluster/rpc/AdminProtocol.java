@@ -8,19 +8,19 @@ import java.util.Set;
 
 /** The names and limits that both the caller and the handler of an admin operation rely on. */
 public final class AdminProtocol {
-    /** A call holds a thread of this node while it waits: who has more patience calls again. */
+    /** A call holds a thread of this node while it waits: a caller with a longer timeout calls again. */
     public static final Duration MOST_TIMEOUT = Duration.ofMinutes(10);
 
     /** Name of the error while another change of a shard's members is under way. */
     public static final String CHANGING = "CHANGING";
 
-    /** Name of the error where another life of a node's disk is meant than the one that is at its address. */
+    /** Name of the error where the caller means another incarnation of a node than the one at its address. */
     public static final String EARLIER_LIFE = "EARLIER_LIFE";
 
     /** Operations that a node answers for callers of any cluster: the answer names its own, and the caller compares. */
     public static final Set<String> FOR_ANY_CLUSTER = Set.of("hello", "status");
 
-    /** Name of the error of a replica that applied an entry that all others skip: it knows that, and is parked. */
+    /** Name of the error of a replica that applied an entry that all others skip: it knows that, and has halted. */
     public static final String DIVERGED = "DIVERGED";
 
     /** Name of the error with which a change is refused if the shard's members are not the expected ones. */

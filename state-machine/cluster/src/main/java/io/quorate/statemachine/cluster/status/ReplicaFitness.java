@@ -2,7 +2,6 @@ package io.quorate.statemachine.cluster.status;
 
 import io.quorate.wal.log.LogStatus;
 import io.quorate.wal.log.ReplicaProblem;
-import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -47,8 +46,7 @@ public record ReplicaFitness(Optional<ReplicaProblem> problem, boolean connected
 
     private static boolean hasCaughtUp(long appliedIndex, long committedIndex, long neededIndex) {
         long least = Math.max(neededIndex > 0 ? neededIndex : -1, committedIndex - LogStatus.MAX_LAG_ENTRIES);
-        return CopyEvidence.at(appliedIndex, Duration.ZERO).against(least, Duration.ZERO)
-                == CopyEvidence.Verdict.PROVEN;
+        return appliedIndex >= least;
     }
 
     /** Returns whether no problem keeps it from serving. */

@@ -345,7 +345,7 @@ public record ReplicaStatus(
         return consensus.equals(Consensus.GOSSIP.engine());
     }
 
-    /** Returns whether it can say who the members are: a leader can, and so can any member of a gossip shard. */
+    /** Returns whether it knows the present members: a leader can, and so can any member of a gossip shard. */
     public boolean knowsMembers() {
         return leads || isMultiMaster() && role().isPresent();
     }

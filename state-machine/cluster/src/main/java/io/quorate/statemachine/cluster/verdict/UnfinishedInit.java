@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Recognises an {@code init} that has opened the metadata shard, but has not registered all of its founders. */
+/** Recognises an {@code init} that has opened the metadata shard, but has not registered all of its initial nodes. */
 final class UnfinishedInit {
     private UnfinishedInit() {}
 
@@ -28,28 +28,29 @@ final class UnfinishedInit {
                 .filter(replica -> replica.leads() || neverElected)
                 .map(ReplicaStatus::peers)
                 .filter(peers -> ClusterFounding.idOf(peers).equals(cluster))
-                .filter(founders -> census.registered()
-                        .map(nodes -> founders.stream().anyMatch(founder -> !isAmong(founder, nodes)))
+                .filter(initialNodes -> census.registered()
+                        .map(nodes -> initialNodes.stream().anyMatch(initialNode -> !isAmong(initialNode, nodes)))
                         .orElse(neverElected))
                 .findFirst()
-                .map(founders -> finding(founders, census, cluster));
+                .map(initialNodes -> finding(initialNodes, census, cluster));
     }
 
-    private static boolean isAmong(Peer founder, List<NodeRecord> nodes) {
-        return nodes.stream().anyMatch(node -> node.node().equals(founder.id().node()));
+    private static boolean isAmong(Peer initialNode, List<NodeRecord> nodes) {
+        return nodes.stream()
+                .anyMatch(node -> node.node().equals(initialNode.id().node()));
     }
 
-    /** The command names the founders first, and then the other nodes that have joined. */
-    private static ClusterFinding finding(List<Peer> founders, Census census, ClusterId cluster) {
+    /** The command names the initial nodes first, and then the other nodes that have joined. */
+    private static ClusterFinding finding(List<Peer> initialNodes, Census census, ClusterId cluster) {
         Stream<String> others = census.nodes().stream()
                 .filter(node -> node.cluster().equals(Optional.of(cluster)))
-                .filter(node -> founders.stream().map(Peer::id).noneMatch(node.peer()::equals))
+                .filter(node -> initialNodes.stream().map(Peer::id).noneMatch(node.peer()::equals))
                 .map(NodeStatus::address);
-        String servers = Stream.concat(founders.stream().map(Peer::address), others)
+        String servers = Stream.concat(initialNodes.stream().map(Peer::address), others)
                 .distinct()
                 .collect(Collectors.joining(","));
         return new ClusterFinding(ClusterFinding.Code.INIT_UNFINISHED, "", "", "'quorate init' has not finished")
-                .with("{voters}", String.valueOf(founders.size()))
+                .with("{voters}", String.valueOf(initialNodes.size()))
                 .with("{nodes}", servers);
     }
 }

@@ -142,7 +142,7 @@ public record ArbiterLoss(FamilyMember member, Family family) {
     }
 
     private Optional<Link> standbyBefore(long stamp) {
-        return new Declarations(member, family)
+        return new PrimaryFacts(member, family)
                 .otherStandbys(List.of())
                 .filter(link -> link.isArmed() && link.stamp() < stamp)
                 .filter(link -> link.attachment().primary().equals(member.side())

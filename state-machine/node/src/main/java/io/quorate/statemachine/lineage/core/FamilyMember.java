@@ -78,7 +78,7 @@ public record FamilyMember(
                 .or(() -> unrecordedCopy(family))
                 .map(promoted -> family.isDetached(side()) ? next.withCopy(promoted) : takeOver(next, nowMillis))
                 .orElse(next);
-        return new Declarations(this, recorded).withDescent(nowMillis);
+        return new PrimaryFacts(this, recorded).withDescent(nowMillis);
     }
 
     /** Records the last promotion as one that replaces the primary, even if the standby has heard of a detachment meanwhile. */
@@ -171,7 +171,7 @@ public record FamilyMember(
 
     /** Records that a primary ships to this standby. */
     Family attach(Family family, Attachment attachment, long nowMillis) {
-        Family next = Declarations.withReturn(withPresence(family, false, nowMillis), attachment.primary(), nowMillis);
+        Family next = PrimaryFacts.withReturn(withPresence(family, false, nowMillis), attachment.primary(), nowMillis);
         boolean known = family.linkOf(side())
                 .filter(link ->
                         link.stage() == Stage.ATTACHED && link.attachment().equals(attachment))

@@ -71,7 +71,7 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
                         state,
                         leaders(log)
                                 .map(ShardView::member)
-                                .<LineageAction>flatMap(member -> new Declarations(
+                                .<LineageAction>flatMap(member -> new PrimaryFacts(
                                                 member, log.neighborsOf(member).own())
                                         .dueLosses().stream())
                                 .toList());
@@ -106,7 +106,7 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
                     .withSite(state.family(it.shard()).merge(it.family()), it.shard());
             return state.with(
                     it.shard(),
-                    Declarations.withRestore(
+                    PrimaryFacts.withRestore(
                             joined, log.sideOf(it.shard()), new Side(it.origin(), it.shard()), it.role(), nowMillis));
         } else if (event instanceof LineageEvent.Separated it) {
             SiteView site = log.site();
@@ -115,7 +115,7 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
                     site.generationOf(it.shard()).orElse(1));
             return state.with(
                     it.shard(),
-                    Declarations.withRestoredCopy(
+                    PrimaryFacts.withRestoredCopy(
                             state.family(it.shard()),
                             log.sideOf(it.shard()),
                             generation,

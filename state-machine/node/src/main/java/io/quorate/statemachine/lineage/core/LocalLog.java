@@ -215,7 +215,7 @@ public record LocalLog(LineageState state, SiteView site) {
                     && !foreign.cluster().equals(site.cluster())
                     && !family.isRemoved(partner.side())
                     && !family.isRemoved(foreign)
-                    && !Declarations.isGivenUp(family, site.cluster(), foreign, FOREIGN_STAMP)) {
+                    && !PrimaryFacts.isGivenUp(family, site.cluster(), foreign, FOREIGN_STAMP)) {
                 found.putIfAbsent(foreign, new Partner(partner.key(), foreign, partner.address()));
             }
         });
@@ -233,10 +233,10 @@ public record LocalLog(LineageState state, SiteView site) {
     /** Returns the families, of a shard and its predecessors, in which a finding has given this name to a side without a slot. */
     public List<ShardId> familiesNaming(FamilyMember member, String name) {
         return namesOf(member)
-                .filter(shard -> new Declarations(member, state.family(shard))
+                .filter(shard -> new PrimaryFacts(member, state.family(shard))
                                 .linkNamed(name)
                                 .isPresent()
-                        || namesakesOf(shard).stream().anyMatch(it -> Declarations.slotNameOf(it.side())
+                        || namesakesOf(shard).stream().anyMatch(it -> PrimaryFacts.slotNameOf(it.side())
                                 .equals(name)))
                 .toList();
     }

@@ -189,7 +189,7 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
         return member.lastPromotion(own())
                 .filter(promoted -> !member.standby() && !own().copies().contains(promoted))
                 .filter(promoted -> promoted.lives().stream()
-                                .filter(life -> groups.contains(life.group()))
+                                .filter(log -> groups.contains(log.group()))
                                 .count()
                         > 1)
                 .filter(promoted -> !member.isRecordedIn(predecessor, promoted));

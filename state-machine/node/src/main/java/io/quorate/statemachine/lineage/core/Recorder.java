@@ -52,7 +52,7 @@ record Recorder(SiteView site, Moment now) {
 
     private Family withPrimary(Family family, FamilyMember member, ShardView replica) {
         Family next =
-                new Declarations(member, family).withPrimary(replica.voters(), replica.hasFiles(), now.wallMillis());
+                new PrimaryFacts(member, family).withPrimary(replica.voters(), replica.hasFiles(), now.wallMillis());
         return withLocalStandbys(next, replica, false);
     }
 
@@ -64,7 +64,7 @@ record Recorder(SiteView site, Moment now) {
                 .filter(receiver -> isLocal(family, member.side(), receiver))
                 .map(Receiver::shard)
                 .collect(Collectors.toSet());
-        return new Declarations(member, family).withLocalStandbys(local, dropped, now.wallMillis());
+        return new PrimaryFacts(member, family).withLocalStandbys(local, dropped, now.wallMillis());
     }
 
     /** A slot may name an HTTP port or a proxy. Then only the standby's answer has shown that it is in this cluster. */

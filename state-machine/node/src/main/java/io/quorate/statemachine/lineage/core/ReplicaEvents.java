@@ -72,7 +72,7 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
         LineageState replaced = withReplacement(overruling(member), member);
         if (before.localPrimary().isPresent()) {
             // It may have been detached from a primary in another cluster before it followed this one.
-            replaced = replaced.with(shard, Declarations.withReturn(before.own(), member.side(), now.wallMillis()));
+            replaced = replaced.with(shard, PrimaryFacts.withReturn(before.own(), member.side(), now.wallMillis()));
         }
         Neighbors neighbors = new Neighbors(member, replaced.families());
         List<ShardId> predecessors = neighbors.predecessors().stream()
@@ -158,7 +158,7 @@ record ReplicaEvents(LineageState state, SiteView site, Moment now) {
             Family family = state.family(shard);
             // The link stays as it is, because this shard may be a restored copy, and the standby may still follow its
             // original.
-            long stamp = new Declarations(member, family)
+            long stamp = new PrimaryFacts(member, family)
                     .linkNamed(name)
                     .map(Link::stamp)
                     .orElse(LocalLog.FOREIGN_STAMP);

@@ -52,7 +52,7 @@ public final class ProtectionLapses {
     /** @param noted whether to read the metadata's note, instead of asking the node's replica about the archive of its former primary */
     public record EndedQuery(ShardId shard, boolean noted) {}
 
-    /** The locations of the archives that a shard had, and that nobody has replaced or stopped. */
+    /** The locations of the archives that a shard had, and that were neither replaced nor stopped. */
     public record Places(List<String> places) {}
 
     /**

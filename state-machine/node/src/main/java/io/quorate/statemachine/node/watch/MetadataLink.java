@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** An outbox's calls to the metadata. It remembers the leader, so a periodic reading is one call on a shared connection. Thread-safe. */
-public final class MetadataLink implements Outbox.Metadata {
+public final class MetadataLink implements NoteOutbox.Metadata {
     private static final Logger log = LoggerFactory.getLogger(MetadataLink.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -56,7 +56,7 @@ public final class MetadataLink implements Outbox.Metadata {
     }
 
     @Override
-    public Outbox.Reading read() {
+    public NoteOutbox.Reading read() {
         if (leader.isPresent()) {
             try {
                 return readBoard();
@@ -76,14 +76,14 @@ public final class MetadataLink implements Outbox.Metadata {
             if (e.kind() != AdminError.UNKNOWN_OPERATION) {
                 throw e;
             }
-            return new Outbox.Reading(
+            return new NoteOutbox.Reading(
                     found.descriptor().orElseThrow().generation().value(), Optional.empty());
         }
     }
 
-    private Outbox.Reading readBoard() {
+    private NoteOutbox.Reading readBoard() {
         NoteBoard board = call(NoteBoard.READ, AdminOperation.EMPTY);
-        return new Outbox.Reading(board.generation(), Optional.of(board));
+        return new NoteOutbox.Reading(board.generation(), Optional.of(board));
     }
 
     private ReplicaStatus locate() {

@@ -20,13 +20,13 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** Turns what a node sees into the notes of its {@link Outbox}. One thread at a time calls each of the methods that poll. */
+/** Turns what a node sees into the notes of its {@link NoteOutbox}. One thread at a time calls each of the methods that poll. */
 public final class NoteSources {
     /** After this time, the news of a passed scrub could delete the note of a later scrub on another node. */
     private static final Duration SCRUB_VALIDITY = Duration.ofSeconds(30);
 
     private final LocalNode node;
-    private final Outbox outbox;
+    private final NoteOutbox outbox;
     private final MetadataLink link;
     private final SetAsideDirectory setAside;
 
@@ -36,7 +36,7 @@ public final class NoteSources {
     /** The ids of the set-aside replicas that were posted; empty before the first poll. */
     private Optional<Set<String>> replicas = Optional.empty();
 
-    public NoteSources(LocalNode node, Outbox outbox, MetadataLink link, SetAsideDirectory setAside) {
+    public NoteSources(LocalNode node, NoteOutbox outbox, MetadataLink link, SetAsideDirectory setAside) {
         this.node = node;
         this.outbox = outbox;
         this.link = link;

@@ -23,7 +23,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The file {@code OUTBOX}, which is absent while the {@link Outbox} is empty.
+ * The file {@code OUTBOX}, which is absent while the {@link NoteOutbox} is empty.
  *
  * <pre>
  * QUORATE-OUTBOX CRC32C-of-the-following-lines-in-8-hex-digits

@@ -24,7 +24,7 @@ class FamilyMemberTest {
     }
 
     private void restoreCopyAt(ModelSide side) {
-        side.family = Declarations.withRestoredCopy(
+        side.family = PrimaryFacts.withRestoredCopy(
                 side.family, side.side, side.generation.next().value(), "127.0.0.1:1", clock.get());
         side.create(backup);
     }

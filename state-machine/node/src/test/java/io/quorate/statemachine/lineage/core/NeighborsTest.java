@@ -113,7 +113,7 @@ class NeighborsTest {
         assertThat(halves).allSatisfy(half -> assertThat(inheritedBy(half)).hasSize(1));
 
         primary.family = primary.family.declare(
-                halves.get(0).side, new Fact.GivenUp(Declarations.slotNameOf(first.side), Long.MAX_VALUE), clock.get());
+                halves.get(0).side, new Fact.GivenUp(PrimaryFacts.slotNameOf(first.side), Long.MAX_VALUE), clock.get());
         assertThat(halves).allSatisfy(half -> assertThat(inheritedBy(half)).isEmpty());
     }
 

@@ -113,7 +113,7 @@ class ScheduleInheritanceTest {
     void aScheduleIsNotMistakenForStripedFilesAndIsDeclaredOnce() {
         standby.promote(false);
 
-        assertThat(new Declarations(standby.member(), standby.family).dueLosses())
+        assertThat(new PrimaryFacts(standby.member(), standby.family).dueLosses())
                 .isEmpty();
         assertThat(of(primary).declaring(Optional.of(HOURLY), 9999)).isSameAs(primary.family);
         assertThat(of(standby).declaring(Optional.empty(), 9999)).isSameAs(standby.family);

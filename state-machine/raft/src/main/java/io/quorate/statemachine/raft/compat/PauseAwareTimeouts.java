@@ -16,7 +16,7 @@ import org.apache.ratis.util.TimeDuration;
  * Keeps Ratis from taking this node's own pause for the silence of others. After a pause, its leader would step down for lack of answers
  * ({@code LeaderStateImpl.checkLeadership}, 3.3.0), and its follower would grant a pre-vote ({@code FollowerState.isCurrentLeaderValid}).
  * Both judge while they hold the division's lock, and get the extended timeouts. Ratis reads the length of its sleeps without that lock,
- * and gets a {@link TimeoutRange} for its role. On a node with many groups, a follower first waits here for its turn.
+ * and gets a {@link TimeoutRange} for its role. On a node with many groups, a follower first waits here for a permit.
  */
 public final class PauseAwareTimeouts implements DivisionProperties {
     private static final PrivateMember PROPERTIES =
@@ -37,17 +37,17 @@ public final class PauseAwareTimeouts implements DivisionProperties {
 
     /** What a node with many groups does to their elections. */
     public interface Crowd {
-        /** Returns what is added to the timeouts whose expiry takes no turn. */
+        /** Returns what is added to the timeouts whose expiry needs no permit. */
         long spreadMillis();
 
         /**
          * Blocks until a group without a leader may begin its election timeout.
          *
-         * @param electing the turn lasts while this is true
+         * @param electing the permit is held while this is true
          * @param wanted whether a client waits for the group
          * @param firstCandidate whether the other voters leave the group's election to this one
          */
-        void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted, boolean firstCandidate);
+        void awaitPermit(BooleanSupplier electing, BooleanSupplier wanted, boolean firstCandidate);
     }
 
     /**
@@ -69,7 +69,7 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     private final TimeoutRange range;
     private final Group group;
     private final Crowd crowd;
-    private final AtomicLong turns = new AtomicLong();
+    private final AtomicLong attempts = new AtomicLong();
 
     /** What a follower's or a candidate's thread is drawing from. Ratis reads the lower bound first, and then the upper one. */
     private final ThreadLocal<TimeoutRange> drawn;
@@ -133,10 +133,10 @@ public final class PauseAwareTimeouts implements DivisionProperties {
     }
 
     private TimeoutRange ofFollower() {
-        long turn = turns.incrementAndGet(); // This ends the turn of an election that was lost.
+        long attempt = attempts.incrementAndGet(); // This releases the permit of an election that was lost.
         boolean first = lacksLeader() && group.firstCandidate().getAsBoolean();
         if (lacksLeader()) {
-            crowd.awaitTurn(() -> turns.get() == turn && lacksLeader() || isSettling(), group.wanted(), first);
+            crowd.awaitPermit(() -> attempts.get() == attempt && lacksLeader() || isSettling(), group.wanted(), first);
         }
         Slowdown slowdown = group.slowdown().get();
         return lacksLeader() ? range.leaderless(slowdown, first) : range.following(slowdown, crowd.spreadMillis());

@@ -20,17 +20,17 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
     private static final long SPREAD_MILLIS_PER_GROUP = 40;
     private static final long MAX_SPREAD_MILLIS = 10_000;
 
-    private final ElectionTurns successions;
+    private final ElectionPermits successions;
 
-    /** Such a turn lasts from the start of the election timeout until the new leader is ready. */
-    private final ElectionTurns leaderless;
+    /** Such a permit is held from the start of the election timeout until the new leader is ready. */
+    private final ElectionPermits leaderless;
 
     private volatile long groups;
 
     /** @param slowdown of this node */
     public ElectionCrowd(Supplier<Slowdown> slowdown) {
-        this.successions = new ElectionTurns(FEW_GROUPS, Duration.ofSeconds(2), slowdown, new Random());
-        this.leaderless = new ElectionTurns(LEADERLESS_AT_ONCE, Duration.ofSeconds(10), slowdown, new Random());
+        this.successions = new ElectionPermits(FEW_GROUPS, Duration.ofSeconds(2), slowdown, new Random());
+        this.leaderless = new ElectionPermits(LEADERLESS_AT_ONCE, Duration.ofSeconds(10), slowdown, new Random());
     }
 
     /** Returns a crowd for one group alone, which needs no calls of {@link #advance}. */
@@ -53,15 +53,15 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
 
     /**
      * Returns what is added to Ratis' own timeouts. After one stall they would expire in all groups together. The node replaces a silent
-     * leader itself, on time but in turns.
+     * leader itself, on time, but only a few groups at once.
      */
     @Override
     public long spreadMillis() {
         return Math.min(MAX_SPREAD_MILLIS, Math.max(0, groups - FEW_GROUPS) * SPREAD_MILLIS_PER_GROUP);
     }
 
-    /** Begins to replace a lost leader, now or when it is this group's turn. */
-    public void succeed(ElectionTurns.Attempt attempt) {
+    /** Begins to replace a lost leader, now or when this group gets a permit. */
+    public void succeed(ElectionPermits.Attempt attempt) {
         if (isCrowded()) {
             successions.add(attempt, System.nanoTime());
         } else {
@@ -69,15 +69,15 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
         }
     }
 
-    /** Holds the thread that times a follower without a leader until it is that group's turn. An interrupt ends the wait, and is kept. */
+    /** Holds the thread that times a follower without a leader until that group gets a permit. An interrupt ends the wait, and is kept. */
     @Override
-    public void awaitTurn(BooleanSupplier electing, BooleanSupplier wanted, boolean firstCandidate) {
+    public void awaitPermit(BooleanSupplier electing, BooleanSupplier wanted, boolean firstCandidate) {
         if (!isCrowded() || !electing.getAsBoolean()) {
             return;
         }
         CountDownLatch released = new CountDownLatch(1);
         AtomicBoolean abandoned = new AtomicBoolean();
-        ElectionTurns.Attempt attempt = new ElectionTurns.Attempt() {
+        ElectionPermits.Attempt attempt = new ElectionPermits.Attempt() {
             @Override
             public boolean isNeeded() {
                 boolean needed = !abandoned.get() && electing.getAsBoolean();
@@ -111,7 +111,7 @@ public final class ElectionCrowd implements PauseAwareTimeouts.Crowd {
         }
     }
 
-    /** Passes the turns on. Returns true while a group waits for one. */
+    /** Passes the permits on. Returns true while a group waits for one. */
     public boolean advance(long nowNanos) {
         boolean waits = successions.advance(nowNanos);
         return leaderless.advance(nowNanos) || waits;

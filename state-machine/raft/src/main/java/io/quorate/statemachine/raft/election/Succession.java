@@ -81,8 +81,8 @@ public final class Succession {
     }
 
     /** Returns {@link #nodeGone} in a form that can wait for its turn. */
-    public ElectionTurns.Attempt attemptAgainst(String address) {
-        return new ElectionTurns.Attempt() {
+    public ElectionPermits.Attempt attemptAgainst(String address) {
+        return new ElectionPermits.Attempt() {
             @Override
             public boolean isNeeded() {
                 try {

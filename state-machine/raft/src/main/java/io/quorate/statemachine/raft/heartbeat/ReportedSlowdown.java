@@ -6,7 +6,7 @@ import java.time.Duration;
 
 /**
  * What another node last said of its {@link Slowdown}. A report holds for one timeout that it has stretched, so a
- * node that falls silent is not excused for ever. Thread-safe.
+ * node that falls silent is not excused indefinitely. Thread-safe.
  */
 public final class ReportedSlowdown {
     private record Report(Slowdown slowdown, long untilNanos) {}

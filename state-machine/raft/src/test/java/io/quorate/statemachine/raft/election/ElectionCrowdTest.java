@@ -21,12 +21,12 @@ class ElectionCrowdTest {
     private void takeAllTurns(BooleanSupplier lacksLeader) {
         crowd.setGroups(1_000);
         for (int group = 0; group < ElectionCrowd.LEADERLESS_AT_ONCE; group++) {
-            crowd.awaitTurn(lacksLeader, () -> false, true);
+            crowd.awaitPermit(lacksLeader, () -> false, true);
         }
     }
 
     private Thread waiting(BooleanSupplier lacksLeader) {
-        Thread follower = new Thread(() -> crowd.awaitTurn(lacksLeader, () -> false, true));
+        Thread follower = new Thread(() -> crowd.awaitPermit(lacksLeader, () -> false, true));
         follower.start();
         Awaitility.await().until(() -> follower.getState() == Thread.State.WAITING);
         return follower;
@@ -36,7 +36,7 @@ class ElectionCrowdTest {
     void aNodeWithFewGroupsIsNotAffected() {
         crowd.setGroups(16);
         for (int election = 0; election < 100; election++) {
-            crowd.awaitTurn(() -> true, () -> false, true);
+            crowd.awaitPermit(() -> true, () -> false, true);
         }
         assertThat(crowd.spreadMillis()).isZero();
         assertThat(crowd.advance(System.nanoTime())).isFalse();
@@ -55,7 +55,7 @@ class ElectionCrowdTest {
         long start = System.nanoTime();
         AtomicBoolean electing = new AtomicBoolean(true);
         takeAllTurns(electing::get);
-        crowd.awaitTurn(() -> false, () -> false, true);
+        crowd.awaitPermit(() -> false, () -> false, true);
         Thread follower = waiting(() -> true);
         assertThat(crowd.advance(start)).isTrue();
         electing.set(false);
@@ -79,7 +79,7 @@ class ElectionCrowdTest {
     }
 
     /** An attempt that notes its name when it begins, and never finds a leader. */
-    private record Hopeless(String name, boolean isUrgent, List<String> begun) implements ElectionTurns.Attempt {
+    private record Hopeless(String name, boolean isUrgent, List<String> begun) implements ElectionPermits.Attempt {
         @Override
         public boolean isNeeded() {
             return true;
@@ -93,7 +93,7 @@ class ElectionCrowdTest {
 
     @Test
     void groupsThatClientsWaitForGetEveryOtherTurn() {
-        ElectionTurns turns = new ElectionTurns(1, Duration.ofNanos(1), () -> Slowdown.NONE, new Random(1));
+        ElectionPermits turns = new ElectionPermits(1, Duration.ofNanos(1), () -> Slowdown.NONE, new Random(1));
         List<String> begun = new ArrayList<>();
         for (String name : List.of("running", "a", "b", "c", "urgent-1", "urgent-2")) {
             turns.add(new Hopeless(name, name.startsWith("urgent"), begun), 0);

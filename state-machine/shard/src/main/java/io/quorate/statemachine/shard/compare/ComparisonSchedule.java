@@ -26,7 +26,7 @@ final class ComparisonSchedule {
         lastNanos = nowNanos;
     }
 
-    /** Returns the items in the order of their turns: the one whose last comparison is oldest comes first. */
+    /** Returns the items in the order in which to compare them: the one whose last comparison is oldest comes first. */
     static <T> List<T> inTurn(Collection<T> items, Function<T, ComparisonSchedule> schedule) {
         List<T> ordered = new ArrayList<>(items);
         ordered.sort((a, b) -> Long.signum(schedule.apply(a).lastNanos - schedule.apply(b).lastNanos));

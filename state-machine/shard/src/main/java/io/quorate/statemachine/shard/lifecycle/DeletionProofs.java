@@ -131,7 +131,7 @@ public final class DeletionProofs {
                 found.stream().min(HeldWrites.Coverage::compareTo).orElse(HeldWrites.Coverage.BEHIND));
     }
 
-    /** The command of an earlier release names the founders instead of the members, so the facts complete and correct its list. */
+    /** The command of an earlier release names the initial members instead of the present ones, so the facts complete and correct its list. */
     private List<Peer> others(ShardDescriptor shard) {
         Map<PeerId, Peer> members = new HashMap<>();
         Stream.concat(shard.peers().stream(), authority.membersOf(shard.shard()).peers().stream())

@@ -20,7 +20,7 @@ import java.util.function.Supplier;
  * need. A group that is not checked by its deadline is rejected, and the next one no longer waits for it. Thread-safe.
  */
 final class CheckQueue {
-    /** After this time, other shards have their turn on the thread. */
+    /** After this time, the thread goes on to other shards. */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private static final Rejected LATE = new Rejected(

@@ -67,7 +67,7 @@ public final class ReplicaDriver implements GroupListener {
         this.finalCheckpoint = new FinalCheckpoint(state, health, index -> ledger.isOnDisk(index), this::checkpoint);
     }
 
-    /** Sets who is told of events, before the engine makes its first call. */
+    /** Sets the listener for events, before the engine makes its first call. */
     public void listen(GroupEvents listener) {
         events = listener;
     }

@@ -18,7 +18,7 @@ public record SkipMark(Lsn lsn, int attempt, State state, int checksum) {
         HELD,
         /** The question was withdrawn: apply it. */
         RELEASED,
-        /** Decided, for ever: keep its LSN, change nothing. */
+        /** Permanently skipped: the entry keeps its LSN and changes nothing. */
         SKIPPED
     }
 

@@ -3,7 +3,7 @@ package io.quorate.statemachine.shard.health;
 import io.quorate.wal.log.Lsn;
 
 /**
- * The entry at which a replica is parked since its application cannot apply it, or since it is held.
+ * The entry at which a replica has halted, because its application cannot apply it or because it is held.
  *
  * @param lsn the entry
  * @param index consensus index of its batch

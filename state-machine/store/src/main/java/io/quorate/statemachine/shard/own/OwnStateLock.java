@@ -12,7 +12,7 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/** Decides who may call an own state: many readers or one writer, and none once it is unusable or closed. Thread-safe. */
+/** Controls access to an own state: many readers or one writer, and none once it is unusable or closed. Thread-safe. */
 final class OwnStateLock {
     /** Readers share their threads with other shards, so they give up on a long save. */
     private static final long WAIT_SECONDS = 2;

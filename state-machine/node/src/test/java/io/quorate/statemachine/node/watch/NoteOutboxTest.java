@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A map stands in for the metadata's leader. {@code UnlistedSurvivorTest} has the real one. */
-class OutboxTest {
+class NoteOutboxTest {
     private static final PossibleLoss LOSS = loss("s-1");
     private static final EndedArchive ARCHIVE = new EndedArchive("s", "/a");
     private static final String LOSSES_OF_0_5 =
@@ -51,7 +51,7 @@ class OutboxTest {
     private final Leader leader = new Leader();
     private long nowMillis = 1000;
 
-    private final class Leader implements Outbox.Metadata {
+    private final class Leader implements NoteOutbox.Metadata {
         final Map<String, Note> notes = new TreeMap<>();
         final List<NoteBoard.Settlement> settled = new ArrayList<>();
         final Map<String, AdminError> refusals = new HashMap<>();
@@ -64,13 +64,13 @@ class OutboxTest {
         boolean replicated;
 
         @Override
-        public Outbox.Reading read() {
+        public NoteOutbox.Reading read() {
             readings++;
             if (!reachable) {
                 throw new AdminException(AdminError.NO_LEADER, "no leader");
             }
             NoteBoard board = new NoteBoard(generation, List.copyOf(notes.values()), settled, nowMillis);
-            return new Outbox.Reading(generation, Optional.of(board).filter(any -> lists));
+            return new NoteOutbox.Reading(generation, Optional.of(board).filter(any -> lists));
         }
 
         @Override
@@ -127,8 +127,8 @@ class OutboxTest {
         return new PossibleLoss(id, new ShardId("s"), Optional.empty(), Optional.empty(), "promoted", 5);
     }
 
-    private Outbox start(Path dataDirectory) throws IOException {
-        Outbox outbox = new Outbox(
+    private NoteOutbox start(Path dataDirectory) throws IOException {
+        NoteOutbox outbox = new NoteOutbox(
                 new NodeId("n1"),
                 new OutboxFile(dataDirectory),
                 leader,
@@ -138,7 +138,7 @@ class OutboxTest {
         return outbox;
     }
 
-    private Outbox start() throws IOException {
+    private NoteOutbox start() throws IOException {
         return start(directory);
     }
 
@@ -148,7 +148,7 @@ class OutboxTest {
         start().record(LOSS);
         start().post(NoteKind.ENDED_ARCHIVE, ARCHIVE);
 
-        Outbox restarted = start();
+        NoteOutbox restarted = start();
         assertThat(restarted.undelivered(NoteKind.LOSS)).containsExactly(LOSS);
         restarted.withdraw(LOSS.id());
         restarted.poll();
@@ -160,7 +160,7 @@ class OutboxTest {
 
     @Test
     void openNotesOfAnyWriterOutliveARestartAndRebuiltMetadata() throws IOException {
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         outbox.record(LOSS);
         outbox.record(loss("acknowledged"));
         leader.store(NoteKind.ENDED_ARCHIVE.encode(ARCHIVE));
@@ -169,7 +169,7 @@ class OutboxTest {
         assertThat(outbox.undelivered(NoteKind.LOSS)).isEmpty();
 
         leader.rebuild();
-        Outbox restarted = start();
+        NoteOutbox restarted = start();
         assertThat(restarted.undelivered(NoteKind.LOSS)).containsExactly(LOSS);
         restarted.poll();
 
@@ -183,7 +183,7 @@ class OutboxTest {
     void aCopyReplacesNoNewerNoteAndIsNotDeliveredByANodeThatServesNothing() throws IOException {
         leader.store(NoteKind.ENDED_ARCHIVE.encode(ARCHIVE));
         leader.store(NoteKind.LOSS.encode(LOSS));
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         outbox.poll();
         leader.rebuild();
         Note newer = NoteKind.ENDED_ARCHIVE.encode(new EndedArchive("s", "/b"));
@@ -201,7 +201,7 @@ class OutboxTest {
     @Test
     void aSettledNoteDoesNotComeBackButANewEventDoes() throws IOException {
         leader.answers = false;
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         outbox.post(NoteKind.ENDED_ARCHIVE, ARCHIVE);
         outbox.record(LOSS);
         outbox.flush();
@@ -209,7 +209,7 @@ class OutboxTest {
         List.copyOf(leader.notes.keySet()).forEach(leader::settle);
 
         leader.answers = true;
-        Outbox restarted = start();
+        NoteOutbox restarted = start();
         restarted.poll();
         assertThat(leader.notes).isEmpty();
 
@@ -222,7 +222,7 @@ class OutboxTest {
     @Test
     void theMetadataOfALostMajorityNeitherTakesNorSettlesANote() throws IOException {
         leader.known = 1_000_001;
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         outbox.record(LOSS);
 
         assertThat(leader.notes).isEmpty();
@@ -232,7 +232,7 @@ class OutboxTest {
     @Test
     void aWithdrawalThatIsOutdatedDeletesNothing() throws IOException {
         leader.store(NoteKind.ENDED_ARCHIVE.encode(ARCHIVE));
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         outbox.withdraw(NoteKind.ENDED_ARCHIVE, "s", () -> false);
         outbox.poll();
         assertThat(leader.notes).hasSize(1);
@@ -245,7 +245,7 @@ class OutboxTest {
     @Test
     void oneUndeliverableNoteHoldsUpNoOther() throws IOException {
         leader.refusals.putAll(Map.of("loss/refused", AdminError.UNKNOWN_OPERATION, "loss/slow", AdminError.NO_ANSWER));
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         List.of("refused", "a", "slow", "b").forEach(id -> outbox.post(NoteKind.LOSS, loss(id)));
 
         outbox.flush();
@@ -258,7 +258,7 @@ class OutboxTest {
     @Test
     void aLeaderOfAnEarlierReleaseGetsEachNoteOnceInEachGeneration() throws IOException {
         leader.lists = false;
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
         outbox.record(LOSS);
         leader.rebuild();
         outbox.poll();
@@ -286,7 +286,7 @@ class OutboxTest {
         }
         new OutboxFile(directory).write(entries);
         leader.reachable = false;
-        Outbox outbox = start();
+        NoteOutbox outbox = start();
 
         outbox.record(LOSS);
 
@@ -299,7 +299,7 @@ class OutboxTest {
 
     @Test
     void aLossThatCanBeStoredNowhereStopsTheStepThatWouldCauseIt() throws IOException {
-        Outbox outbox = start(directory.resolve("absent"));
+        NoteOutbox outbox = start(directory.resolve("absent"));
         leader.reachable = false;
         assertThatThrownBy(() -> outbox.record(LOSS))
                 .isInstanceOf(AdminException.class)

@@ -18,7 +18,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 /** Records what a primary has besides its log, and works out what a successor lacks of it. Pure. */
-public record Declarations(FamilyMember member, Family family) {
+public record PrimaryFacts(FamilyMember member, Family family) {
     /** Returns the family with a primary's voters and files. */
     Family withPrimary(int voters, boolean hasFiles, long nowMillis) {
         return family.declare(member.side(), new Fact.Voters(voters), nowMillis)

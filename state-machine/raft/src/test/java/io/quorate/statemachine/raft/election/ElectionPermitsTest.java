@@ -11,21 +11,21 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-class ElectionTurnsTest {
+class ElectionPermitsTest {
     private static final int AT_ONCE = 16;
     private static final long TURN_NANOS = 1_000;
 
     private int slowdown = 1;
     private final Set<Integer> leftToOthers = new HashSet<>();
-    private final ElectionTurns turns =
-            new ElectionTurns(AT_ONCE, Duration.ofNanos(TURN_NANOS), () -> Slowdown.of(slowdown), new Random(1));
+    private final ElectionPermits turns =
+            new ElectionPermits(AT_ONCE, Duration.ofNanos(TURN_NANOS), () -> Slowdown.of(slowdown), new Random(1));
     private final List<Integer> begun = new ArrayList<>();
     private final Set<Integer> led = new HashSet<>();
 
     private void loseLeaders(int groups) {
         for (int i = 0; i < groups; i++) {
             int group = i;
-            ElectionTurns.Attempt attempt = new ElectionTurns.Attempt() {
+            ElectionPermits.Attempt attempt = new ElectionPermits.Attempt() {
                 @Override
                 public boolean isNeeded() {
                     return !led.contains(group);

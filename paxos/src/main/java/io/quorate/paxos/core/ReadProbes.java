@@ -8,7 +8,7 @@ import java.util.List;
  * Confirms leadership without a clock. A later leader needs promises from a majority, so if a majority that is asked after a read began
  * knows no higher ballot, nothing was committed elsewhere before the read.
  */
-final class Reads {
+final class ReadProbes {
     private record Read(long id, long index, long probe) {}
 
     private final Context context;
@@ -22,7 +22,7 @@ final class Reads {
     private long sentAt;
     private long waitingSince;
 
-    Reads(Context context, Ballot ballot, List<Follower> followers, MemberSet configuration) {
+    ReadProbes(Context context, Ballot ballot, List<Follower> followers, MemberSet configuration) {
         this.context = context;
         this.ballot = ballot;
         this.followers = followers;

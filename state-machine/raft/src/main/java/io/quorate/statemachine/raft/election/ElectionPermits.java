@@ -11,9 +11,9 @@ import java.util.random.RandomGenerator;
 
 /**
  * Limits how many of a node's groups elect at once. If their leaders' node was only slow, most groups hear from it again
- * before their turn, and hold no election. While the node is short of CPU, the turns are fewer and longer. Thread-safe.
+ * before they get a permit, and hold no election. While the node is short of CPU, it has fewer permits, which last longer. Thread-safe.
  */
-public final class ElectionTurns {
+public final class ElectionPermits {
 
     /** One group's attempt to get a leader. No method may block. */
     public interface Attempt {
@@ -42,19 +42,19 @@ public final class ElectionTurns {
     private final List<Attempt> others = new ArrayList<>();
 
     private final int atOnce;
-    private final long turnNanos;
+    private final long timeoutNanos;
     private final Supplier<Slowdown> slowdown;
     private final RandomGenerator random;
     private boolean urgentIsNext = true;
     private boolean yielding;
 
     /**
-     * @param turn after how long a group that finds no majority makes room for another
+     * @param timeout after how long a group that finds no majority makes room for another
      * @param slowdown of this node
      */
-    ElectionTurns(int atOnce, Duration turn, Supplier<Slowdown> slowdown, RandomGenerator random) {
+    ElectionPermits(int atOnce, Duration timeout, Supplier<Slowdown> slowdown, RandomGenerator random) {
         this.atOnce = atOnce;
-        this.turnNanos = turn.toNanos();
+        this.timeoutNanos = timeout.toNanos();
         this.slowdown = slowdown;
         this.random = random;
     }
@@ -70,11 +70,11 @@ public final class ElectionTurns {
         }
     }
 
-    /** Ends the turns that have succeeded or expired, and begins the next ones. Returns true while any waits. */
+    /** Releases the permits of attempts that have succeeded or expired, and grants the next ones. Returns true while any waits. */
     synchronized boolean advance(long nowNanos) {
-        long limit = Timeout.ELECTION_PERMIT.of(turnNanos, slowdown.get());
-        running.removeIf(
-                turn -> nowNanos - turn.sinceNanos() >= limit || !turn.attempt().isNeeded());
+        long limit = Timeout.ELECTION_PERMIT.of(timeoutNanos, slowdown.get());
+        running.removeIf(permit ->
+                nowNanos - permit.sinceNanos() >= limit || !permit.attempt().isNeeded());
         while (hasRoom() && isAnyWaiting()) {
             Attempt next = takeNext();
             if (next.isNeeded()) {
@@ -84,12 +84,12 @@ public final class ElectionTurns {
         return isAnyWaiting();
     }
 
-    /** Sets whether more important work waits for the processor. A slow node then has still fewer turns. */
+    /** Sets whether more important work waits for the processor. A slow node then has still fewer permits. */
     synchronized void setYielding(boolean now) {
         yielding = now;
     }
 
-    /** With fewer than half of the turns, a slow node spends most of its time on periodic work. */
+    /** With fewer than half of the permits, a slow node spends most of its time on periodic work. */
     private boolean hasRoom() {
         int divisor = yielding ? 4 : 2;
         return running.size() * (slowdown.get().isShort() ? divisor : 1) < atOnce;
@@ -99,7 +99,7 @@ public final class ElectionTurns {
         return !preferred.isEmpty() || !others.isEmpty();
     }
 
-    /** Urgent attempts get every other turn, so that those which cannot succeed do not starve the rest. */
+    /** Urgent attempts get every other permit, so that those which cannot succeed do not starve the rest. */
     private Attempt takeNext() {
         Optional<Attempt> urgent = urgentIsNext ? takeUrgent(preferred).or(() -> takeUrgent(others)) : Optional.empty();
         urgentIsNext = urgent.isEmpty();

@@ -32,8 +32,8 @@ import org.slf4j.LoggerFactory;
  * <p>Thread-safe. The locks are taken in the order {@code sending}, {@code saving}, this; only the first is held during a call, and this is
  * never held while the disk is written.
  */
-public final class Outbox implements LossRecorder {
-    private static final Logger log = LoggerFactory.getLogger(Outbox.class);
+public final class NoteOutbox implements LossRecorder {
+    private static final Logger log = LoggerFactory.getLogger(NoteOutbox.class);
 
     /** What an outbox needs of its cluster. */
     public interface Metadata extends NoteKind.Leader {
@@ -79,7 +79,7 @@ public final class Outbox implements LossRecorder {
     private volatile boolean failing;
 
     /** @param period the pause after a failure, and between two readings of the metadata's notes */
-    public Outbox(NodeId node, OutboxFile file, Metadata metadata, Duration period, InstantSource clock) {
+    public NoteOutbox(NodeId node, OutboxFile file, Metadata metadata, Duration period, InstantSource clock) {
         this.node = node;
         this.file = file;
         this.metadata = metadata;
