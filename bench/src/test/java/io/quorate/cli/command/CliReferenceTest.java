@@ -41,7 +41,7 @@ class CliReferenceTest {
         StringBuilder text = new StringBuilder();
         text.append(
                 "`[CONNECTION]` stands for these options:\n\n`%s`\n".formatted(String.join(" ", connectionOptions)));
-        subcommands(Main.commandLine().getCommandSpec()).forEach(command -> describe(command, "###", text));
+        subcommands(Main.commandLine().getCommandSpec()).forEach(command -> describe(command, text));
 
         PAGE.assertGenerated("commands", text.toString());
     }
@@ -54,17 +54,19 @@ class CliReferenceTest {
                 .toList();
     }
 
-    private void describe(CommandSpec command, String heading, StringBuilder text) {
-        text.append("\n%s %s\n".formatted(heading, command.qualifiedName()));
-        List<String> arguments = arguments(command);
-        // The summary of a mere group repeats those of its commands.
-        if (subcommands(command).isEmpty() || !arguments.isEmpty()) {
-            text.append("\n%s\n".formatted(summary(command)));
+    private void describe(CommandSpec command, StringBuilder text) {
+        text.append("\n### %s\n\n%s\n\n```\n".formatted(command.qualifiedName(), summary(command)));
+        appendSynopses(command, text);
+        text.append("```\n");
+    }
+
+    private void appendSynopses(CommandSpec command, StringBuilder text) {
+        List<String> words = new ArrayList<>(arguments(command));
+        if (subcommands(command).isEmpty() || !words.isEmpty()) {
+            words.add(0, command.qualifiedName().substring("quorate ".length()));
+            text.append(String.join(" ", words)).append('\n');
         }
-        if (!arguments.isEmpty()) {
-            text.append("\n`%s`\n".formatted(String.join(" ", arguments)));
-        }
-        subcommands(command).forEach(subcommand -> describe(subcommand, "####", text));
+        subcommands(command).forEach(subcommand -> appendSynopses(subcommand, text));
     }
 
     /** The parameters and the names of all options. Their values and meanings are left to {@code --help}. */
