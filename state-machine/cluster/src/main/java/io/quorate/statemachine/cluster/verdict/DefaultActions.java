@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The usual steps of each code, which docs/MONITORING.md lists. A finding fills in the placeholders that it knows, and names its own steps
+ * The usual steps of each code. A finding fills in the placeholders that it knows, and names its own steps
  * where its case needs others.
  */
 final class DefaultActions {
