@@ -29,7 +29,11 @@ import org.junit.jupiter.api.Test;
 class OwnershipRulesTest {
     private static final int MAX_FILES_THAT_MAKE_THREADS = 15;
 
-    /** docs/internals/threads.md gives the reason for each. */
+    /**
+     * Netty's event loops and Jetty's pools stop with the classes that make them. An archive store is never closed, so the timer of {@code
+     * S3Clients} ends when it is idle. {@code OwnStateStore} also runs without a node, and saves on a thread that no interrupt reaches. The
+     * two pools start no thread, and pass their tasks to an owner's pool. {@code DaemonThreads} serves commands and benchmarks.
+     */
     private static final Set<String> MAKE_THREADS = Set.of(
             "ThreadOwner",
             "DaemonThreads",

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What holds for every kind of copy, as docs/concepts.md states it. The clauses share their clusters, and each has its own shards. Those
+ * What holds for every kind of copy, as docs/internals/protection.md states it. The clauses share their clusters, and each has its own shards. Those
  * that damage something come last, because a backup covers its whole cluster.
  */
 @Tag("integration")
