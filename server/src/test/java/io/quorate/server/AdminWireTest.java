@@ -23,6 +23,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.OutcomeOps;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -60,6 +61,7 @@ class AdminWireTest {
             ShardOps.class,
             MemberOps.class,
             SkipOps.class,
+            OutcomeOps.class,
             RepairOps.class,
             LossOps.class,
             ScrubOps.class,

@@ -115,6 +115,7 @@ class CommandAnswersTest {
                 "shards create brief",
                 "shards upgrade orders --dry-run",
                 "shards skip orders --lsn 1000000 --yes",
+                "shards reconcile orders",
                 "shards remove brief --yes",
                 "peers list orders",
                 "peers add orders " + nodes.address(1),

@@ -94,6 +94,7 @@ class AccessMatrixTest {
             backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard restore.abandon
             backup.place.allows backup.place.mark backup.place.check backup.place.find backup.place.list backup.place.delete
             restore.omit scrub.post backup.schedule.confirm backup.schedule.lapse backup.schedule.keep
+            outcomes.look outcomes.offer outcomes.replace outcomes.accept
             snapshot.begin snapshot.read snapshot.end entry.look entry.hold entry.settle skips.look skips.propose skips.conclude
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss node.space routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal

@@ -54,6 +54,10 @@ final class CheckpointCatchUp {
     }
 
     void fetch(Action.FetchCheckpoint fetch, GroupListener listener) {
+        if (!listener.takesCheckpoints()) {
+            runner.post((replica, now) -> replica.checkpointFailed(now));
+            return;
+        }
         Order order = new Order(
                 group,
                 fetch.minIndex(),

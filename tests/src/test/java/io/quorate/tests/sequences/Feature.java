@@ -52,7 +52,11 @@ enum Feature {
     /** Its setup is the first step, which forms the cluster. */
     BOOTSTRAP(15, "/ wipe-initial-peer?"),
     KILLS(25, "kill-commands / wipe? repair?", "kill-commands / replace?", "kill-commands / move-replica?"),
-    TABLES(20, "create-tables? import / upgrade import?", "create-tables? import upgrade / import?");
+    TABLES(
+            20,
+            "create-tables? import / upgrade import?",
+            "create-tables? import upgrade / import?",
+            "create-tables? import / deploy import?");
 
     private final int percentOfSeeds;
     private final List<String> scripts;

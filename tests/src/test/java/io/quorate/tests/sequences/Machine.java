@@ -57,6 +57,9 @@ final class Machine {
     /** The newest version of {@link TableKeys} that its node has from its next start on. */
     int build = 1;
 
+    /** The keys that its build refuses, because it was edited without a new version. They change only while the node is down. */
+    Set<String> refusedKeys = Set.of();
+
     boolean hasImage;
     boolean moved;
     /** Whether a fault has changed its files since the cluster was last healthy. It limits further faults; the operator does not know it. */
@@ -132,7 +135,8 @@ final class Machine {
             process.orElseThrow().resume();
             frozen = false;
         } else {
-            server = Optional.of(NodeMain.start(name, address, directory, bootstrap, build));
+            server = Optional.of(
+                    NodeMain.start(name, address, directory, bootstrap, () -> new TableKeys(build, refusedKeys)));
             admin = Optional.of(new AdminClient(Optional.empty()));
         }
         refresh();

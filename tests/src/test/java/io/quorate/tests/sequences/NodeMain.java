@@ -3,6 +3,7 @@ package io.quorate.tests.sequences;
 import io.quorate.failover.backup.BackupSettings;
 import io.quorate.failover.detector.HealthSettings;
 import io.quorate.server.QuorateServer;
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.cluster.protocol.BootstrapPlan;
 import io.quorate.statemachine.kv.KvApplication;
 import io.quorate.statemachine.node.NodeBuilder;
@@ -16,6 +17,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
 
 /** Starts a node with small buffers, in the test's JVM or as a process of its own. */
 public final class NodeMain {
@@ -37,18 +40,26 @@ public final class NodeMain {
 
     /** Takes the node's name, address, data directory and build, and runs until the parent process ends. */
     public static void main(String[] args) throws IOException {
-        start(args[0], args[1], Path.of(args[2]), Optional.empty(), Integer.parseInt(args[3]));
+        start(
+                args[0],
+                args[1],
+                Path.of(args[2]),
+                Optional.empty(),
+                () -> new TableKeys(Integer.parseInt(args[3]), Set.of()));
         System.out.println(STARTED);
         System.in.readAllBytes();
         Runtime.getRuntime().halt(0);
     }
 
     static QuorateServer start(
-            String name, String address, Path directory, Optional<BootstrapPlan> bootstrap, int build)
+            String name,
+            String address,
+            Path directory,
+            Optional<BootstrapPlan> bootstrap,
+            Supplier<Application> tables)
             throws IOException {
         NodeBuilder node = QuorateNode.builder(name, address, directory)
-                .applications(
-                        ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new, () -> new TableKeys(build))))
+                .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new, tables)))
                 .memory(RocksDbMemory.local())
                 .rowCache(RowCaching.VERIFY)
                 .raft(RatisSettings.manyShards().withElectionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1400)));

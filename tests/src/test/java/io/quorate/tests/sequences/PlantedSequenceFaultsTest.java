@@ -33,6 +33,11 @@ class PlantedSequenceFaultsTest {
                             world.main,
                             "kv delete s %s",
                             world.ledger.owed().get(0).key())),
+            new Planted(
+                    Rule.NO_SILENT_LOSS,
+                    "neither readable nor reported",
+                    "init 1 1; create-tables s raft a1; status",
+                    PlantedSequenceFaultsTest::replayUnchecked),
             new Planted(Rule.ONE_WRITABLE_SIDE, "beside its promoted standby", ONE_NODE, world -> {
                 world.init(world.remote, 1, 1);
                 world.run(world.remote, "shards create s --replicas 1");
@@ -95,6 +100,16 @@ class PlantedSequenceFaultsTest {
         }
         assertThat(FAULTS.stream().map(Planted::rule))
                 .containsAll(Stream.of(Rule.values()).toList());
+    }
+
+    /** Lets an edited build apply the log again without the recorded outcomes, and without a report, as release 0.7 does. */
+    private static void replayUnchecked(World world) {
+        TableActions.startEdited(world, world.machine("a1"), true);
+        Waiting.until(
+                Waiting.LIMIT, () -> world.run(world.main, "status").text().contains("outcome_differs"));
+        String accepted =
+                world.run(world.main, "shards reconcile s --accept --yes").text();
+        world.run(world.main, "losses acknowledge %s --yes", accepted.replaceAll("(?s).*possible loss (\\S+).*", "$1"));
     }
 
     /** The new shard may use the old versions again, which is not the fault that this plants. */

@@ -245,6 +245,13 @@ class SequenceScenariosTest {
                 "init 4 3; create u gossip a1,a2,a3; replace a4 a5; remove-node a5; kill-commands 3; damage-all u; rebalance a6");
     }
 
+    @Test
+    void anEditedBuildLosesNoWriteAfterAKillOrAStop() {
+        check(
+                "edited-build",
+                "init 2 2; create-tables s raft a1,a2; import s; deploy a1 killed; deploy a2 stopped; deploy a2 killed");
+    }
+
     private static void check(String name, String text) {
         List<OperatorStep> steps = OperatorStep.parseAll(text);
 

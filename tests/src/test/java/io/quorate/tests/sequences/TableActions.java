@@ -5,9 +5,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Imports rows into a shard of {@link TableKeys}, and upgrades it to the version that builds an index. */
+/** Imports rows into a shard of {@link TableKeys}, upgrades it to the version that builds an index, and deploys an edited build. */
 final class TableActions {
     private static final int IMPORTED_ROWS = 30;
 
@@ -32,7 +34,21 @@ final class TableActions {
                     Feature.TABLES,
                     10,
                     (world, shard) -> hasTables(shard) && world.sites().allMatch(Site::isWhole),
-                    TableActions::upgrade));
+                    TableActions::upgrade),
+            new Action(
+                    "deploy",
+                    Feature.TABLES,
+                    10,
+                    world -> Choices.when(
+                            world.sites().allMatch(Site::isWhole),
+                            world.machines()
+                                    .filter(machine -> !machine.isProcess()
+                                            && world.shards()
+                                                    .anyMatch(shard -> hasTables(shard)
+                                                            && machine.replica(shard.name)
+                                                                    .isPresent()))
+                                    .flatMap(machine -> Stream.of(machine + " killed", machine + " stopped"))),
+                    TableActions::deploy));
 
     private TableActions() {}
 
@@ -73,6 +89,28 @@ final class TableActions {
                     Rule.THERE_IS_A_WAY_ON,
                     () -> shard + " was upgraded, but has no index");
         }
+    }
+
+    /** Deploys a stricter build on one node, and takes it back in order, which would make a wrong state permanent. */
+    private static void deploy(World world, OperatorStep step) {
+        Machine machine = world.machine(step.argument(0));
+        startEdited(world, machine, step.argument(1).equals("killed"));
+        world.stopInOrder(machine);
+        machine.refusedKeys = Set.of();
+        world.start(machine);
+    }
+
+    /** The edited build refuses all keys that were acknowledged so far. */
+    static void startEdited(World world, Machine machine, boolean killed) {
+        if (killed) {
+            world.stop(machine);
+        } else {
+            world.stopInOrder(machine);
+        }
+        machine.refusedKeys =
+                world.ledger.owed().stream().map(WriteLedger.Write::key).collect(Collectors.toSet());
+        world.start(machine);
+        world.settle();
     }
 
     private static String listing(World world, Shard shard) {

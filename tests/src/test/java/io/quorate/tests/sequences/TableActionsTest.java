@@ -8,12 +8,13 @@ import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class TableActionsTest {
     @Test
     void anIndexThatLacksARowOrHasOneTwiceBreaksTheRule() {
-        try (ShardDriver shard = ShardDriver.of(() -> new TableKeys(2), 1)) {
+        try (ShardDriver shard = ShardDriver.of(() -> new TableKeys(2, Set.of()), 1)) {
             for (String key : List.of("d", "e")) {
                 shard.apply(new KvCommand.Put(Bytes.utf8(key), Bytes.EMPTY).encode());
             }

@@ -22,6 +22,7 @@ import io.quorate.wal.log.LogRecord;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -66,8 +67,14 @@ final class TableKeys implements Application {
     private final TableApplication tables = new TableApplication(SCHEMA);
     private final int version;
 
-    /** @param version the newest apply version of this build */
-    TableKeys(int version) {
+    private final Set<String> refused;
+
+    /**
+     * @param version the newest apply version of this build
+     * @param refused the keys that an edit without a new version refuses
+     */
+    TableKeys(int version, Set<String> refused) {
+        this.refused = refused;
         this.version = version;
     }
 
@@ -117,6 +124,10 @@ final class TableKeys implements Application {
         if (entry.payload().equals(LOSE_INDEX)) {
             Bytes entries = new TupleWriter().integer(3).toBytes();
             transaction.deleteRange(entries, Optional.of(TupleWriter.endOf(entries)));
+        }
+        if (refused.contains(
+                ((KvCommand.Put) KvCommand.decode(entry.payload())).key().utf8())) {
+            return ApplyResult.refusal("this build no longer takes that key");
         }
         LogRecord put = LogRecord.sessionless(entry.kind(), translated(entry.payload()));
         ApplyResult result =

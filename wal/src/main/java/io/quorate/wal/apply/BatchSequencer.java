@@ -60,7 +60,7 @@ public final class BatchSequencer {
     private Function<LogRecord, Optional<Rejected>> foreignKeys = record -> Optional.empty();
     private Function<LogEntry, ApplyResult> keyChanges = entry -> ApplyResult.refusal("this log keeps no keys");
     private boolean inheriting;
-    private Consumer<List<LogEntry>> beforeShipped = entries -> {};
+    private Consumer<ShippedEntries> beforeShipped = shipped -> {};
     private long repeatedBytes;
     private final BitSet blanks = new BitSet();
     private long applied;
@@ -180,6 +180,9 @@ public final class BatchSequencer {
         if (record.kind() == EntryKind.STATE) { // a batch of nothing else never comes here
             return new Rejected(RejectReason.GAP, "a part of a state came among other records; to be sent again");
         }
+        if (record.kind() == EntryKind.OUTCOME) {
+            return new Committed(applied(), ApplyResult.OK);
+        }
         if (record.kind() == EntryKind.GUARD) {
             Optional<Rejected> objection = followed.changeGuard(ShardGuard.Swap.decode(record.payload()));
             return objection.isPresent() ? objection.get() : new Committed(applied(), ApplyResult.OK);
@@ -263,7 +266,7 @@ public final class BatchSequencer {
         }
         Optional<LogEntry> last = Optional.empty();
         skippedByPrimary = shipped.skipped();
-        beforeShipped.accept(shipped.entries());
+        beforeShipped.accept(shipped);
         for (LogEntry entry : shipped.entries()) {
             if (entry.lsn().value() > applied) {
                 numbering.set(numbering.get().following(applied(), shipped.steps()));
@@ -282,7 +285,7 @@ public final class BatchSequencer {
     }
 
     /** Sets who is told of a primary's entries before they are applied. */
-    public void announceShippedTo(Consumer<List<LogEntry>> listener) {
+    public void announceShippedTo(Consumer<ShippedEntries> listener) {
         beforeShipped = listener;
     }
 

@@ -96,6 +96,11 @@ public interface GroupListener extends Closeable {
      */
     CompletableFuture<Void> pauseProposals();
 
+    /** Returns false while a halted replica must keep its state, so that fetching a checkpoint is pointless. Any thread may call this. */
+    default boolean takesCheckpoints() {
+        return true;
+    }
+
     /** Ends a pause. If this replica no longer leads, the queued appends are rejected. */
     void resumeProposals();
 

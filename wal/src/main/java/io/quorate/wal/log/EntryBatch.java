@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.UUID;
 
 /**
@@ -16,14 +17,14 @@ import java.util.UUID;
  * offset size  big-endian
  *      0    4  magic "QBAT"
  *      4    1  version, 1
- *      5    1  flags, 0; a set bit that is not known is refused
+ *      5    1  flags: 0; from feature level 12 also 1 with an outcome, or 3 with an inherited one; others are refused
  *      6    2  header length, 64
  *      8   16  cluster id
  *     24    8  generation of the shard
  *     32    8  cluster time in milliseconds
  *     40    4  number of records
  *     44    4  bytes of records
- *     48   12  reserved, 0 (trace context, compression, key id); refused otherwise
+ *     48   12  {@link LoggedOutcome}: u32 index, u16 origin, u48 digest; must be 0 without one
  *     60    4  CRC32C of bytes 0 to 60
  *     64    .  records ({@link LogRecord}), each with a checksum of its own
  * </pre>
@@ -32,13 +33,22 @@ import java.util.UUID;
  * @param generation life of the shard
  * @param clusterTimeMillis time by which sessions expire; never goes back within a shard
  * @param records at least one
+ * @param outcome what the leader had computed up to an earlier batch
  */
-public record EntryBatch(ClusterId cluster, Generation generation, long clusterTimeMillis, List<LogRecord> records) {
+public record EntryBatch(
+        ClusterId cluster,
+        Generation generation,
+        long clusterTimeMillis,
+        List<LogRecord> records,
+        Optional<LoggedOutcome> outcome) {
     public static final int HEADER_BYTES = 64;
 
     private static final int MAGIC = 0x51424154;
     private static final int VERSION = 1;
     private static final int CRC_AT = 60;
+    private static final int OUTCOME_AT = 48;
+    private static final int OUTCOME = 1;
+    private static final int INHERITED_OUTCOME = 3;
 
     public EntryBatch {
         records = new BatchRecords(records);
@@ -48,6 +58,11 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
         if (clusterTimeMillis < 0) {
             throw new IllegalArgumentException("cluster time < 0: " + clusterTimeMillis);
         }
+    }
+
+    /** Creates a batch without an outcome. */
+    public EntryBatch(ClusterId cluster, Generation generation, long clusterTimeMillis, List<LogRecord> records) {
+        this(cluster, generation, clusterTimeMillis, records, Optional.empty());
     }
 
     /** The form that {@link #decode} reads; the records in it are the bytes that their writers made. */
@@ -65,6 +80,9 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
                 .putLong(clusterTimeMillis)
                 .putInt(records.size())
                 .putInt(bodyBytes);
+        outcome.ifPresent(logged -> out.put(5, (byte) (logged.inherited() ? INHERITED_OUTCOME : OUTCOME))
+                .putInt(logged.index())
+                .putLong((long) logged.origin() << 48 | logged.digest()));
         out.putInt(CRC_AT, Bytes.wrap(bytes, 0, CRC_AT).crc32c());
         int at = HEADER_BYTES;
         for (LogRecord record : records) {
@@ -88,7 +106,9 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
             throw new CorruptFormatException(
                     String.format(Locale.ROOT, "not a Quorate batch: magic %08x", in.getInt(0)));
         }
-        if (in.get(4) != VERSION || in.get(5) != 0 || in.getShort(6) != HEADER_BYTES) {
+        int flags = in.get(5);
+        boolean hasOutcome = flags == OUTCOME || flags == INHERITED_OUTCOME;
+        if (in.get(4) != VERSION || flags != 0 && !hasOutcome || in.getShort(6) != HEADER_BYTES) {
             throw new CorruptFormatException("batch of version " + in.get(4) + ", flags " + in.get(5)
                     + ", header length " + in.getShort(6) + "; this build knows version " + VERSION);
         }
@@ -97,7 +117,7 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
             throw new CorruptFormatException(
                     String.format(Locale.ROOT, "batch header: checksum %08x, computed %08x", in.getInt(CRC_AT), crc));
         }
-        if (in.getLong(48) != 0 || in.getInt(56) != 0) {
+        if (!hasOutcome && (in.getLong(48) != 0 || in.getInt(56) != 0)) {
             throw new CorruptFormatException("batch header: reserved bytes are set; written by a newer version?");
         }
         int count = in.getInt(40);
@@ -109,10 +129,24 @@ public record EntryBatch(ClusterId cluster, Generation generation, long clusterT
         List<LogRecord> records = decodeRecords(bytes, count);
         try {
             ClusterId cluster = new ClusterId(new UUID(in.getLong(8), in.getLong(16)));
-            return new EntryBatch(cluster, new Generation(in.getLong(24)), in.getLong(32), records);
+            return new EntryBatch(
+                    cluster,
+                    new Generation(in.getLong(24)),
+                    in.getLong(32),
+                    records,
+                    hasOutcome ? Optional.of(decodeOutcome(in)) : Optional.empty());
         } catch (IllegalArgumentException e) {
             throw new CorruptFormatException("batch header: " + e.getMessage(), e);
         }
+    }
+
+    private static LoggedOutcome decodeOutcome(ByteBuffer in) {
+        int at = OUTCOME_AT + Integer.BYTES;
+        return new LoggedOutcome(
+                in.getInt(OUTCOME_AT),
+                in.getShort(at),
+                in.getLong(at) & LoggedOutcome.DIGEST_MASK,
+                in.get(5) == INHERITED_OUTCOME);
     }
 
     private static List<LogRecord> decodeRecords(Bytes bytes, int count) {

@@ -2,7 +2,7 @@ package io.quorate.wal.log;
 
 /**
  * What a record asks for. Only {@link #USER} reaches the user's apply function. Every kind takes an LSN, but {@link #SHIPPED} and {@link
- * #STATE}, which carry what has its LSN already, {@link #DEMOTE} and {@link #GUARD}.
+ * #STATE}, which carry what has its LSN already, {@link #DEMOTE}, {@link #GUARD} and {@link #OUTCOME}.
  */
 public enum EntryKind {
     /** A command for the application. */
@@ -36,7 +36,9 @@ public enum EntryKind {
      * Changes which keys the shard keeps, from feature level 10 on. Payload: {@code KeysCommand}. From level 11 it may also be a step of a
      * migration. Outside of any session.
      */
-    KEYS(12);
+    KEYS(12),
+    /** Does nothing, from feature level 12 on. It lets an idle leader log a batch, whose header has the latest outcomes. Outside of any session. */
+    OUTCOME(13);
 
     private static final EntryKind[] BY_CODE = values();
 
@@ -53,7 +55,7 @@ public enum EntryKind {
 
     /** Whether an entry of its kind has a place in the log of its own. */
     public boolean takesLsn() {
-        return this != SHIPPED && this != STATE && this != DEMOTE && this != GUARD;
+        return this != SHIPPED && this != STATE && this != DEMOTE && this != GUARD && this != OUTCOME;
     }
 
     /** True for what only a replica may submit, after checks of its own: refused from clients. */

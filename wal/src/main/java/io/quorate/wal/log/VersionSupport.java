@@ -46,8 +46,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
      */
     public static final int MIGRATIONS = 11;
 
+    /** From this feature level on a log holds the digests of its entries' outcomes, and so does what is shipped or archived. */
+    public static final int OUTCOMES = 12;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, MIGRATIONS);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, OUTCOMES);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");

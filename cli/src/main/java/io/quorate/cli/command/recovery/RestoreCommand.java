@@ -137,6 +137,17 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     private boolean resume;
 
     @Option(
+            names = "--pause",
+            description =
+                    "Stop before the shard takes writes, so that --resume can continue an archive with another build.")
+    private boolean pause;
+
+    @Option(
+            names = "--accept",
+            description = "Keep this build's outcomes where the archive has others, and record a possible loss.")
+    private boolean accept;
+
+    @Option(
             names = "--abort",
             description =
                     "Give up the unfinished restore of SHARD, also from a backup. Only shards that are not loaded yet are removed.")
@@ -162,6 +173,9 @@ public final class RestoreCommand extends OnObjects implements Runnable {
             acknowledge();
             return;
         }
+        if ((pause || accept) && (place == null || files != null)) {
+            throw new CommandFailure(ExitCode.USAGE, "--pause and --accept go with --archive");
+        }
         if (files != null || application != null || applyVersion != null) {
             print(restoreFiles());
             return;
@@ -181,6 +195,8 @@ public final class RestoreCommand extends OnObjects implements Runnable {
 
     private void requireAlone(String option) {
         if (resume
+                || pause
+                || accept
                 || abort && acknowledge
                 || independent
                 || Stream.of(place, snapshot, files, application, applyVersion, lsn, time)
@@ -228,8 +244,9 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                 snapshot != null
                         ? List.of("--snapshot", "{snapshot}")
                         : List.of("--archive", ArchiveOptions.forNodes(place)));
-        words.addAll(lsn == null ? List.of() : List.of("--to-lsn", lsn.toString()));
-        words.addAll(time == null ? List.of() : List.of("--to-time", time.toString()));
+        words.addAll(accept ? List.of("--accept") : List.of());
+        words.addAll(lsn == null || pause ? List.of() : List.of("--to-lsn", lsn.toString()));
+        words.addAll(time == null || pause ? List.of() : List.of("--to-time", time.toString()));
         words.addAll(snapshot == null ? archive.toRepeat() : List.of());
         words.addAll(independent ? List.of("--independent") : List.of());
         return words;
@@ -272,10 +289,11 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                         "lsn",
                         done.first().value(),
                         "complete",
-                        shortfalls.isEmpty(),
+                        shortfalls.isEmpty() && !pause,
                         "warnings",
                         warnings),
-                "shard " + shard() + " is restored up to entry " + done.last() + ", and takes writes");
+                "shard " + shard() + " is restored up to entry " + done.last()
+                        + (pause ? ", and waits for --resume" : ", and takes writes"));
     }
 
     private Restored restoreSnapshot(StripedStore store) throws IOException {
@@ -298,7 +316,11 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         } catch (IOException e) {
             throw ArchiveOptions.failure(e);
         }
-        shortfalls = point.shortfalls();
+        shortfalls = Stream.concat(
+                        point.shortfalls().stream(),
+                        Stream.of("the outcomes of its entries are not checked, so acknowledged writes may be missing")
+                                .filter(any -> accept))
+                .toList();
         return restore(point.source(), Optional.of(ArchiveOptions.forNodes(found)), point.until());
     }
 
@@ -322,6 +344,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
                 : List.of();
         return withAdmin(admin -> {
             ShardRestore restore = new ShardRestore(admin, from, forNodes, until, progress(from, until));
+            restore = accept ? restore.acceptingOutcomes() : restore;
             return restore(independent ? restore.independent() : restore, from.manifest());
         });
     }
@@ -378,6 +401,10 @@ public final class RestoreCommand extends OnObjects implements Runnable {
         }
         warnings.forEach(warning -> output().note("warning: " + warning));
         try {
+            if (pause) {
+                Lsn last = restore.pause(reserved);
+                return new Restored(last, last);
+            }
             Restored done = restore.open(reserved);
             if (files == null) {
                 warnOfOriginal(restore, manifest);

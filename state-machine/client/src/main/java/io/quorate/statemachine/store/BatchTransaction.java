@@ -39,6 +39,8 @@ public final class BatchTransaction implements StateTransaction {
     private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
     private Predicate<Bytes> ownership = StateTransaction.super::owns;
 
+    private Optional<ChangeObserver> observer = Optional.empty();
+
     /** Ranges in which the batch has a change for every key of the base. Only an exclusive transaction can keep them between scans. */
     private Optional<KeyGaps> changedRanges = Optional.empty();
 
@@ -107,6 +109,11 @@ public final class BatchTransaction implements StateTransaction {
         return ownership.test(routingKey);
     }
 
+    /** Sets who hears of each change. It is not told of a {@link #rollback}. API: internal. */
+    public void reportChangesTo(ChangeObserver listener) {
+        observer = Optional.of(listener);
+    }
+
     /** Keeps what was written so far: a later {@link #rollback} goes back to here. */
     public void savepoint() {
         firstPart.ifPresent(PendingChanges::retire);
@@ -146,15 +153,20 @@ public final class BatchTransaction implements StateTransaction {
 
     @Override
     public void put(Bytes key, Bytes value) {
-        checkUsable();
-        change(key, Optional.of(value));
-        makeRoom();
+        write(key, Optional.of(value));
     }
 
     @Override
     public void delete(Bytes key) {
+        write(key, Optional.empty());
+    }
+
+    private void write(Bytes key, Optional<Bytes> value) {
         checkUsable();
-        change(key, Optional.empty());
+        change(key, value);
+        if (observer.isPresent()) {
+            observer.get().changed(key, value);
+        }
         makeRoom();
     }
 
@@ -196,10 +208,19 @@ public final class BatchTransaction implements StateTransaction {
         scan(from, to, sample);
         if (sample.isWholeRange()) {
             sample.keys().forEach(this::delete);
-        } else if (bounds.get().canStage()) {
-            hide(sample.rangeUpTo(to));
-        } else {
-            StateTransaction.super.deleteRange(from, to);
+            return;
+        }
+        Optional<ChangeObserver> told = observer;
+        told.ifPresent(listener -> listener.deletedRange(sample.keys().get(0), to));
+        observer = Optional.empty();
+        try {
+            if (bounds.get().canStage()) {
+                hide(sample.rangeUpTo(to));
+            } else {
+                StateTransaction.super.deleteRange(from, to);
+            }
+        } finally {
+            observer = told;
         }
     }
 

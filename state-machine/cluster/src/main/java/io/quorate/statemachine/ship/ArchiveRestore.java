@@ -40,6 +40,7 @@ public final class ArchiveRestore {
     private final Optional<AccessToken> token;
     private final Progress progress;
     private boolean inherited;
+    private boolean checksOutcomes = true;
     private Function<String, Optional<StandbyLink>> localLinks = address -> Optional.empty();
 
     /** Hears how far a restore is. */
@@ -129,6 +130,12 @@ public final class ArchiveRestore {
         return this;
     }
 
+    /** Sets whether the receiver gets the archive's digests, so that it stops at another outcome than the acknowledged one. */
+    public ArchiveRestore checkingOutcomes(boolean checks) {
+        checksOutcomes = checks;
+        return this;
+    }
+
     /** The same to a preload in this process. */
     void send(ShardId standby, Supplier<StandbyLink> here, Until until) throws IOException {
         send(standby, List.of(""), address -> here.get(), until);
@@ -206,7 +213,14 @@ public final class ArchiveRestore {
             });
         }
 
-        private ShipRequest request(LogRecord record) {
+        private ShipRequest request(LogRecord archived) {
+            LogRecord record = checksOutcomes || archived.kind() != EntryKind.SHIPPED
+                    ? archived
+                    : LogRecord.sessionless(
+                            EntryKind.SHIPPED,
+                            ShippedEntries.decode(archived.payload())
+                                    .withoutOutcomes()
+                                    .encode(Compression.NONE));
             boolean marks = inherited && record.kind() == EntryKind.SHIPPED;
             return new ShipRequest(
                     standby,
@@ -305,7 +319,12 @@ public final class ArchiveRestore {
                     shipped.entries().stream().takeWhile(until::admits).toList();
             if (!rest.isEmpty()) {
                 ShippedEntries shorter = new ShippedEntries(
-                        shipped.history(), shipped.before(), rest, shipped.skipped(), shipped.steps());
+                        shipped.history(),
+                        shipped.before(),
+                        rest,
+                        shipped.skipped(),
+                        shipped.steps(),
+                        shipped.outcomes());
                 window.send(request(LogRecord.sessionless(EntryKind.SHIPPED, shorter.encode(Compression.NONE))));
             }
         }

@@ -4,6 +4,7 @@ import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
+import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.rpc.Attempts;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
@@ -29,6 +30,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,6 +62,11 @@ public final class ShardRestore {
     /** The answers of a member that cannot begin or seal the state. */
     private static final Set<AdminError> REFUSALS = Set.of(AdminError.FAILED, AdminError.FEATURE_LEVEL);
 
+    private enum Choice {
+        INDEPENDENT,
+        ACCEPTING
+    }
+
     /** The archive cannot be restored with this build. */
     private static final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;
@@ -75,7 +82,7 @@ public final class ShardRestore {
     private final Optional<String> place;
     private final Until until;
     private final Progress progress;
-    private final boolean independent;
+    private final Set<Choice> choices;
     private volatile Optional<String> warning = Optional.empty();
 
     /** The groups whose names were free until this restore reserved them. */
@@ -99,7 +106,7 @@ public final class ShardRestore {
 
     /** The same where the archive may have no place, as a snapshot has none: all members are sent it then. */
     public ShardRestore(ClusterAdmin admin, Archive archive, Optional<String> place, Until until, Progress progress) {
-        this(admin, archive, place, until, progress, false);
+        this(admin, archive, place, until, progress, Set.of());
     }
 
     private ShardRestore(
@@ -108,8 +115,8 @@ public final class ShardRestore {
             Optional<String> place,
             Until until,
             Progress progress,
-            boolean independent) {
-        this.independent = independent;
+            Set<Choice> choices) {
+        this.choices = choices;
         this.admin = admin;
         this.calls = admin.calls();
         this.archive = archive;
@@ -125,7 +132,21 @@ public final class ShardRestore {
      * makes no difference under the original's name in the original's cluster. Call this before the first step.
      */
     public ShardRestore independent() {
-        return new ShardRestore(admin, archive, place, until, progress, true);
+        return with(Choice.INDEPENDENT);
+    }
+
+    /**
+     * Returns a restore that keeps the outcomes of the running build, where those differ from the acknowledged ones. It records a possible loss.
+     * Call this before the first step.
+     */
+    public ShardRestore acceptingOutcomes() {
+        return with(Choice.ACCEPTING);
+    }
+
+    private ShardRestore with(Choice choice) {
+        Set<Choice> more = EnumSet.of(choice);
+        more.addAll(choices);
+        return new ShardRestore(admin, archive, place, until, progress, more);
     }
 
     /** Returns what {@link #open} has to say of the original. It is empty if the restore has not dealt with one, as under another name. */
@@ -147,7 +168,7 @@ public final class ShardRestore {
         if (until.millis() != Long.MAX_VALUE) {
             source.addAll(List.of("--to-time", "{time}"));
         }
-        if (independent) {
+        if (choices.contains(Choice.INDEPENDENT)) {
             source.add("--independent");
         }
         return reserve(shard, nodes, replicas, consensus, source);
@@ -306,11 +327,18 @@ public final class ShardRestore {
         String attempt = UUID.randomUUID().toString();
         String manifest = archive.manifest().identity();
         ShardOps.Preload arguments = new ShardOps.Preload(
-                shard, Optional.of(member.id()), attempt, manifest, until.lsn(), until.millis(), place);
+                shard,
+                Optional.of(member.id()),
+                attempt,
+                manifest,
+                until.lsn(),
+                until.millis(),
+                place.filter(readable -> checksOutcomes()));
         try {
             ask(member, ShardOps.PRELOAD, arguments);
             if (!readsItself(member, arguments, heard)) {
                 new ArchiveRestore(archive.another(), admin.tls(), admin.token(), heard)
+                        .checkingOutcomes(checksOutcomes())
                         .preferring(at -> calls.localPort(at).map(port -> port.standbys()::take), calls.threads())
                         .send(shard.shard(), List.of(member.address()), until);
             }
@@ -373,7 +401,27 @@ public final class ShardRestore {
         return restored;
     }
 
+    private boolean checksOutcomes() {
+        return !choices.contains(Choice.ACCEPTING);
+    }
+
     private Restored promote(ShardDescriptor shard) throws IOException {
+        Lsn last = fill(shard);
+        warning = new RestoredLineage(calls, archive, shard).settle(choices.contains(Choice.INDEPENDENT));
+        return new Restored(
+                last, new Lsn(admin.typed().promoteRestored(shard.shard()).lsn()));
+    }
+
+    /**
+     * Does what {@link #open} does, but leaves the restore unfinished, so that another build can continue it.
+     *
+     * @return the last entry that the shard has
+     */
+    public Lsn pause(ShardRecord reserved) throws IOException {
+        return fill(reserved.descriptor());
+    }
+
+    private Lsn fill(ShardDescriptor shard) throws IOException {
         long deadline = calls.deadline() + NANOS_PER_BYTE * archivedBytes();
         ReplicaStatus leader = calls.eventually(
                 deadline, "leader of shard " + shard.shard(), () -> ClusterCalls.ready(calls.locateLeader(shard)));
@@ -386,12 +434,19 @@ public final class ShardRestore {
         boolean hasLevel = leader.versions()
                 .filter(versions -> versions.featureLevel() >= VersionSupport.OWNERSHIP)
                 .isPresent();
-        Lsn last = new ArchiveRestore(archive, admin.tls(), admin.token(), progress)
+        if (!checksOutcomes()) {
+            Lsn first = archive.manifest().path(Lsn.ZERO, until.lsn(), until.millis()).stream()
+                    .filter(piece -> piece.kind() == ArchivePiece.Kind.STATE)
+                    .map(ArchivePiece::last)
+                    .findFirst()
+                    .orElse(Lsn.ZERO)
+                    .next();
+            calls.onMetadata(LossOps.RECORD, LossOps.ofOutcomes(shard, first, System.currentTimeMillis()));
+        }
+        return new ArchiveRestore(archive, admin.tls(), admin.token(), progress)
                 .inherited(hasLevel)
+                .checkingOutcomes(checksOutcomes())
                 .send(shard.shard(), addresses, until);
-        warning = new RestoredLineage(calls, archive, shard).settle(independent);
-        return new Restored(
-                last, new Lsn(admin.typed().promoteRestored(shard.shard()).lsn()));
     }
 
     private long archivedBytes() {

@@ -3,11 +3,13 @@ package io.quorate.statemachine.node;
 import io.quorate.statemachine.cluster.admin.EachReplica;
 import io.quorate.statemachine.cluster.admin.EntrySkipping;
 import io.quorate.statemachine.cluster.admin.NodeRemoval;
+import io.quorate.statemachine.cluster.admin.Reconciliation;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.admin.ShardRemoval;
 import io.quorate.statemachine.cluster.admin.VersionRaise;
 import io.quorate.statemachine.cluster.metadata.NodeInfo;
 import io.quorate.statemachine.cluster.metadata.PossibleLoss;
+import io.quorate.statemachine.cluster.metadata.Reconciled;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.SkipInfo;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -306,6 +308,20 @@ public final class TypedAdmin {
     /** Does the same on a standby whose primary is permanently lost. The primary had applied the entry, so this records a possible loss. */
     public SkipInfo skipEntryOfLostPrimary(ShardId shard, Lsn lsn, Set<NodeId> givenUp) {
         return new EntrySkipping(calls, progress, true).skip(shard, lsn, givenUp, members::remove, calls.deadline());
+    }
+
+    /**
+     * Gives the leader's checkpoint to each replica that has halted at another outcome than the acknowledged one. This loses nothing.
+     *
+     * @throws AdminException {@code REFUSED} if only {@link #acceptOutcomes} or the build that answered leads on
+     */
+    public Reconciled reconcile(ShardId shard) {
+        return new Reconciliation(calls, progress, shard, false).run();
+    }
+
+    /** Does the same, and gives up acknowledged outcomes where that is the only way on. It records a possible loss before it does. */
+    public Reconciled acceptOutcomes(ShardId shard) {
+        return new Reconciliation(calls, progress, shard, true).run();
     }
 
     /** A shard's leader as seen by itself, with its members: the status of the shard on the leader's node.

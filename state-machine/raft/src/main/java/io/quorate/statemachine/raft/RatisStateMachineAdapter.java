@@ -95,6 +95,10 @@ class RatisStateMachineAdapter extends BaseStateMachine {
             FollowerTransactions.stopRetaining(server.getDivision(groupId));
             durability = new GroupDurability(sync, server, groupId, storage);
             checkpoints.init(storage);
+            if (answersEach()) { // There is no node that has a place for the file.
+                state.recordOutcomesIn(
+                        storage.getStorageDir().getRoot().toPath().resolve("quorate-outcomes"));
+            }
             driver.runAs(String.valueOf(getId()));
             driver.open(durability, at -> setLastAppliedTermIndex(TermIndex.valueOf(at.term(), at.index())));
         } catch (IOException | RuntimeException e) {
@@ -146,8 +150,11 @@ class RatisStateMachineAdapter extends BaseStateMachine {
             return DONE; // nothing is applied any more, or a snapshot covers it; nobody is answered from here
         }
         Optional<List<AppendOutcome>> outcomes = driver.applyBatch(chosen(transaction), answersEach());
-        if (outcomes.isEmpty() && fetch.isPresent() && state.isOfDroppedVersion()) {
+        if (outcomes.isEmpty() && fetch.isPresent() && state.needsReplacement()) {
             waitsOut(entry.getIndex()); // No further entry may come that would start the fetch.
+        }
+        if (outcomes.isPresent() && answersEach() && transaction.getClientRequest() != null) {
+            state.outcomes().confirmPublished();
         }
         return outcomes.map(this::reply).orElse(DONE);
     }

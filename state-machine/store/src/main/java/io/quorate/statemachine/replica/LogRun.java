@@ -24,7 +24,7 @@ public record LogRun(long epoch, long first, long firstHash, long last, long las
     }
 
     /** Each record has a checksum already, so no payload is read again. */
-    private static long hash(EntryBatch batch) {
+    static long hash(EntryBatch batch) {
         long hash = mix(0, batch.clusterTimeMillis());
         for (LogRecord record : batch.records()) {
             hash = mix(hash, record.checksum());

@@ -1,6 +1,10 @@
 package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.replica.outcome.BatchOutcome;
+import io.quorate.statemachine.replica.outcome.OutcomeChain;
+import io.quorate.statemachine.replica.outcome.OutcomeCheck;
+import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.BoundedBatch;
 import io.quorate.statemachine.store.Keyspace;
@@ -26,17 +30,21 @@ import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OutcomeDigest;
 import io.quorate.wal.ship.OwnedKeys;
+import io.quorate.wal.ship.ShippedEntries;
 import io.quorate.wal.slot.Slot;
 import io.quorate.wal.slot.SlotNeed;
 import io.quorate.wal.stripe.StripedObjects;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Queue;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
@@ -90,6 +98,13 @@ public final class ReplicaStateMachine {
     private StoredOwnedKeys keys;
     private StoredMigration migration;
     private StoredVersionSteps versionSteps;
+    private OutcomeChain digests;
+    private OutcomeCheck check = new OutcomeCheck();
+    /** The primary's digests that lie ahead in the shipped entries that are being applied. */
+    private final Queue<OutcomeDigest> shippedDigests = new ArrayDeque<>();
+
+    private long applyingEpoch;
+    private boolean logsOutcomes;
 
     /** Set before the store has the entries that it numbers. */
     private volatile Numbering numbering;
@@ -127,6 +142,7 @@ public final class ReplicaStateMachine {
         this.limits = limits;
         this.beginning = beginning;
         load();
+        checkWith(check);
     }
 
     private void load() {
@@ -140,10 +156,11 @@ public final class ReplicaStateMachine {
         // while a state is being copied its rows may be there in part
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
-        timers = new StoredTimers(store, system);
+        digests = new OutcomeChain(store, !system.followed().isCopying());
+        logsOutcomes = versions().featureLevel() >= VersionSupport.OUTCOMES;
+        timers = new StoredTimers(store, system, digests.effects());
         sequencer.checkTimersWith(timers::isPending);
-        sequencer.announceShippedTo(
-                entries -> prefetch(entries.stream().map(LogEntry::record).toList()));
+        sequencer.announceShippedTo(this::beforeShipped);
         wallClock = new StoredWallClock(store, system);
         answers = new StoredAnswers(store, system);
         sequencer.checkKeysWith(record -> answers.admit(record, sequencer.clusterTimeMillis()));
@@ -166,6 +183,7 @@ public final class ReplicaStateMachine {
         answers.begin(batch);
         transaction.useOwnership(key -> keys.owned().owns(key));
         transaction.useTimers(timers);
+        transaction.reportChangesTo(digests.effects());
         transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
         keys.begin(batch, transaction);
@@ -194,6 +212,31 @@ public final class ReplicaStateMachine {
 
     private void prefetch(List<LogRecord> records) {
         stored.prefetch(hinting.getAsBoolean() ? records : List.of(), application, fetch);
+    }
+
+    private void beforeShipped(ShippedEntries shipped) {
+        prefetch(shipped.entries().stream().map(LogEntry::record).toList());
+        shippedDigests.clear();
+        shippedDigests.addAll(shipped.outcomes());
+        compareWithPrimary(); // A sender that connects repeats the last entry.
+    }
+
+    /**
+     * Sets what compares the outcomes, after {@link #keepChain} and before the first batch.
+     *
+     * @throws OutcomeDiffersException if the store's state is known to be wrong
+     */
+    public void checkWith(OutcomeCheck outcomes) {
+        check = outcomes;
+        check.opened(
+                position.term(),
+                position.lsn().value(),
+                chain().newest().map(run -> new BatchOutcome(run.last(), run.lastHash(), digests.digest())));
+    }
+
+    /** As {@link OutcomeChain#lastCallLsn}. */
+    public long lastCallLsn() {
+        return digests.lastCallLsn();
     }
 
     /** Reports the entries that a new shard inherits, which {@link #reportTo} leaves out. */
@@ -351,6 +394,7 @@ public final class ReplicaStateMachine {
      *
      * @return outcome of each record, in order; empty if skipped
      * @throws ApplyFailedException if the application failed at an entry; says at which
+     * @throws OutcomeDiffersException if this or an earlier batch had another outcome elsewhere; nothing that was gathered is written then
      * @throws EntryHeldException if an entry must wait for an operator's word
      * @throws io.quorate.wal.log.UnsupportedVersionException if the log asks for versions that this replica does not have
      */
@@ -381,6 +425,9 @@ public final class ReplicaStateMachine {
         Gathered next = new Gathered(term, index, entries);
         try {
             return apply(next);
+        } catch (OutcomeDiffersException e) {
+            bounded.discard(e);
+            throw e;
         } catch (RuntimeException | Error e) {
             bounded.discard(e);
             commitAgain(e);
@@ -389,8 +436,11 @@ public final class ReplicaStateMachine {
     }
 
     private List<AppendOutcome> apply(Gathered next) {
+        applyingEpoch = next.term();
+        next.entries().outcome().ifPresent(header -> check.logged(next.term(), header));
         prefetch(next.entries().records());
         List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyAndReport, this::placed);
+        check.applied(next.term(), new BatchOutcome(next.index(), LogRun.hash(next.entries()), digests.digest()));
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);
         chain.ifPresent(kept -> kept.add(next.term(), next.index(), next.entries()));
@@ -411,6 +461,7 @@ public final class ReplicaStateMachine {
             external.adoptCopy();
         }
         load();
+        checkWith(check);
         journal.committed(List.of(), position.lsn(), system.need());
         return taken.outcomes;
     }
@@ -430,11 +481,32 @@ public final class ReplicaStateMachine {
             }
             versionSteps.placed(entry.lsn(), versions(), batch);
         }
+        digest(entry);
         Optional<SlotNeed> need = system.slots().need();
         if (need.isEmpty()) {
             journaled.clear();
         } else if (need.get().since().compareTo(entry.lsn()) < 0) {
             journaled.add(entry);
+        }
+    }
+
+    /** Below the feature level, each replica's chain begins where its first checkpoint of this release ends. */
+    private void digest(LogEntry entry) {
+        if (!logsOutcomes && versions().featureLevel() >= VersionSupport.OUTCOMES) {
+            logsOutcomes = true;
+            digests.restart();
+        }
+        digests.add(entry);
+        compareWithPrimary();
+    }
+
+    private void compareWithPrimary() {
+        long lsn = sequencer.applied().value();
+        while (!shippedDigests.isEmpty() && shippedDigests.peek().lsn() <= lsn) {
+            OutcomeDigest primary = shippedDigests.remove();
+            if (primary.lsn() == lsn) {
+                check.shipped(applyingEpoch, digests.digest(), primary);
+            }
         }
     }
 
@@ -462,6 +534,7 @@ public final class ReplicaStateMachine {
     private ApplyResult applyAndReport(LogEntry entry) {
         timers.consume(entry);
         ApplyResult result = applyEntry(entry);
+        digests.decided(result.refused());
         answers.applied(entry, result);
         if (sequencer.isInheriting()) {
             inherited.accept(entry.lsn());
@@ -486,6 +559,7 @@ public final class ReplicaStateMachine {
             asApplication(entry, () -> beforeEntry.accept(entry.lsn()));
             ApplyResult result = migrates ? migration.apply(entry) : keys.apply(entry);
             asApplication(entry, bounded::checkIntact);
+            digests.decided(result.refused());
             return result;
         } catch (ApplyFailedException e) {
             rethrowDamage(e);
@@ -506,6 +580,7 @@ public final class ReplicaStateMachine {
         if (skipped) {
             StoredSkips.add(entry, batch);
             lastSkipped = entry.lsn();
+            digests.restart(); // A member or a primary that was declared lost may have logged another outcome.
         }
         return skipped;
     }
@@ -590,6 +665,7 @@ public final class ReplicaStateMachine {
         timers.drain(batch);
         answers.drain();
         wallClock.drain(batch);
+        digests.drain(batch);
         StoredSystem.drain(system, batch);
         entryOutcomes.drain(position.lsn(), system.slots().need(), batch);
         chain.ifPresent(kept -> kept.drain(position.index(), batch));

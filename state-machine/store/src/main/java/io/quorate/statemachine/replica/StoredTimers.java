@@ -4,6 +4,7 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.Timers;
+import io.quorate.statemachine.replica.outcome.EntryEffects;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
@@ -65,6 +66,7 @@ public final class StoredTimers implements Timers {
 
     private final StateStore store;
     private final AgreedVersions versions;
+    private final EntryEffects effects;
     private BatchTransaction rows;
     private TimerShares shares = TimerShares.NONE;
     private long pending;
@@ -78,7 +80,8 @@ public final class StoredTimers implements Timers {
 
     private boolean firstWasRemoved = true;
 
-    StoredTimers(StateStore store, SystemState system) {
+    StoredTimers(StateStore store, SystemState system, EntryEffects effects) {
+        this.effects = effects;
         this.store = store;
         this.versions = system.versions();
         if (!system.followed().isCopying()) {
@@ -214,6 +217,7 @@ public final class StoredTimers implements Timers {
         }
         if (result.refused()) {
             rows.rollback();
+            effects.drain();
             firstWasRemoved |= serial != serialBefore;
             pending = pendingBefore;
             serial = serialBefore;
@@ -261,6 +265,7 @@ public final class StoredTimers implements Timers {
                         .bytes32(id)
                         .raw(command)
                         .toBytes());
+        effects.scheduled(id, due, command, routingKey);
         nextDueMillis = Math.min(nextDueMillis, due);
         pending++;
         changed = true;
@@ -278,6 +283,7 @@ public final class StoredTimers implements Timers {
             rows.delete(key(BY_ID, id));
             rows.delete(key(BY_TIME, timer.get().slice(0, TIMER_BYTES)));
             firstWasRemoved |= timer.get().longAt(0) <= nextDueMillis;
+            effects.cancelled(id);
             pending--;
             changed = true;
         }

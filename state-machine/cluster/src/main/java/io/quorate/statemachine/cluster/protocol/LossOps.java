@@ -169,6 +169,19 @@ public final class LossOps {
                 nowMillis);
     }
 
+    /** Describes entries that get the outcomes of another build than the one that acknowledged them. */
+    public static PossibleLoss ofOutcomes(ShardDescriptor shard, Lsn first, long nowMillis) {
+        return new PossibleLoss(
+                id(shard, "outcomes " + shard.groupId() + " " + first),
+                shard.shard(),
+                Optional.empty(),
+                Optional.empty(),
+                "an operator has accepted that entries from " + first
+                        + " on may have other outcomes than the acknowledged ones;"
+                        + " check those writes, and repeat the missing ones",
+                nowMillis);
+    }
+
     /** Describes a striped file with a stripe that its intact chunks do not determine. */
     public static PossibleLoss ofFile(ShardDescriptor shard, StripedObject file, long stripe, long nowMillis) {
         return new PossibleLoss(

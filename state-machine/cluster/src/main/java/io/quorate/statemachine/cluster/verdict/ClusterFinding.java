@@ -73,6 +73,7 @@ public record ClusterFinding(
         STALE_STATE(Severity.WARNING),
         REPLICA_DAMAGED(Severity.WARNING),
         REPLICA_DIVERGED(Severity.WARNING),
+        OUTCOME_DIFFERS(Severity.WARNING),
         REPLICA_SET_ASIDE(Severity.WARNING),
         REPLICA_MISSING(Severity.WARNING),
         REPLICA_UNOPENED(Severity.WARNING),

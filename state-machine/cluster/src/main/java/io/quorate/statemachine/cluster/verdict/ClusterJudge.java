@@ -37,6 +37,7 @@ final class ClusterJudge {
     private final Optional<NodeStatus.Monitor> monitor;
     private final List<SetAsideReplica> setAside;
     private final Map<String, NodeStatus> serving = new TreeMap<>();
+    private final StoppedReplicas stoppedReplicas = new StoppedReplicas(serving);
     private final Map<String, List<ReplicaStatus>> replicas = new TreeMap<>();
     private final Map<String, ShardRecord> records = new TreeMap<>();
     private final Map<Subject, Observation> suspicions = new HashMap<>();
@@ -118,7 +119,8 @@ final class ClusterJudge {
         List<ClusterStatus.Node> nodes = judgeNodes();
         census.nodes().forEach(this::addReported);
         setAside.stream()
-                .filter(kept -> !awaitsRepair(kept.node(), kept.shard().name()))
+                .filter(kept ->
+                        !stoppedReplicas.awaitsRepair(kept.node(), kept.shard().name()))
                 .forEach(kept -> findings.add(new ClusterFinding(
                                 Code.REPLICA_SET_ASIDE,
                                 kept.node(),
@@ -402,7 +404,8 @@ final class ClusterJudge {
         } else if (stopped.equals(ShardCondition.FENCED)) {
             add(Code.PRIMARY_FENCED, "", name, name + ": " + stopped);
         } else if (!stopped.isEmpty()) {
-            List<NextAction> actions = slow.stop(shard) ? DefaultActions.ofSlowNodes() : actionsWhileDown(shard);
+            List<NextAction> actions =
+                    slow.stop(shard) ? DefaultActions.ofSlowNodes() : stoppedReplicas.actionsWhileDown(shard);
             findings.add(new ClusterFinding(Code.SHARD_DOWN, "", name, name + ": " + stopped, actions));
         } else if (!shard.isWhole() && shard.isAtLimit()) {
             add(Code.SHARD_AT_RISK, "", name, name + " stops if it loses another voter");
@@ -423,24 +426,10 @@ final class ClusterJudge {
         });
     }
 
-    private List<NextAction> actionsWhileDown(ShardCondition shard) {
-        if (shard.stoppedBy().equals(Optional.of(ShardCondition.FETCHING))) {
-            return List.of(NextAction.WAIT.explained("Start the nodes that are down, or wait for the transfer."));
-        }
-        if (shard.haltedAt().isPresent() && !shard.name().equals(ShardId.METADATA.value())) {
-            return DefaultActions.ofHaltedShard(shard, shard.haltedAt().get());
-        }
-        if (SlowNodes.followSilentLeader(shard)) {
-            return DefaultActions.ofSilentLeader();
-        }
-        return isOnlyDamaged(shard)
-                ? DefaultActions.ofDamagedShard(shard.name())
-                : DefaultActions.of(Code.SHARD_DOWN, "", shard.name());
-    }
-
     private void judgeMember(String shard, ShardCondition.Member member) {
         String node = member.node();
-        if (member.replica().isEmpty() && (awaitsRepair(node, shard) || slow.isStarting(node))) {
+        if (member.replica().isEmpty() && (stoppedReplicas.awaitsRepair(node, shard) || slow.isStarting(node))
+                || stoppedReplicas.differenceOn(node, shard).isPresent()) {
             return;
         }
         if (member.replica().isEmpty()) {
@@ -472,16 +461,6 @@ final class ClusterJudge {
                     .orElse("");
             addOfReplica(code, node, shard, ShardCondition.complaint(replica).orElseThrow() + progress);
         }
-    }
-
-    private boolean isOnlyDamaged(ShardCondition shard) {
-        return !shard.name().equals(ShardId.METADATA.value())
-                && shard.members().stream().allMatch(ShardCondition.Member::nodeAnswers)
-                && shard.members().stream().anyMatch(member -> awaitsRepair(member.node(), shard.name()));
-    }
-
-    private boolean awaitsRepair(String node, String shard) {
-        return serving.containsKey(node) && serving.get(node).damaged().containsKey(shard);
     }
 
     private void addOfReplica(Code code, String node, String shard, String text) {

@@ -178,6 +178,14 @@ final class DefaultActions {
                         WAIT,
                         run("repair", "--node", node),
                         inspect("Find the replica that differs, and rebuild that one.", "verify", shard));
+            case OUTCOME_DIFFERS ->
+                List.of(
+                        inspect(
+                                "Restart the node with the build that answered those entries, and deploy the change as a new version."),
+                        run("shards", "reconcile", shard)
+                                .explained("If another member works, give this one its build, and take its state."),
+                        giveUp("shards", "reconcile", shard, "--accept")
+                                .explained("If neither is possible, go on with this build's outcomes."));
             case REPLICA_SET_ASIDE ->
                 List.of(
                         run("salvage", "read", "{id}", "--save", "{file}").explained("Save its writes."),

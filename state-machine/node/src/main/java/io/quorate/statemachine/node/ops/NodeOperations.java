@@ -156,6 +156,7 @@ public final class NodeOperations implements AdminHandler {
         serveReplicas(preloads);
         serveLogs(shippers);
         LineageOperations.addTo(this, node);
+        new DifferenceOperations(node, this::shards).addTo(this);
         status().report(() -> VerifyOperations.findings(node));
         status().report(() ->
                 unread.findings(node.host().map(ShardHost::all).orElse(List.of()), System.currentTimeMillis()));

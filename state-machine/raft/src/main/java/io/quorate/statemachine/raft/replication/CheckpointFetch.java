@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a halted replica past the entries of an apply version that its build has dropped. Ratis sends no checkpoint to a follower that has
- * the log, so the replica fetches one from another member, and is reopened from it.
+ * Takes a halted replica past the entries of an apply version that its build has dropped, or to which it gives other outcomes. Ratis sends no
+ * checkpoint to a follower that has the log, so the replica fetches one from another member, and is reopened from it.
  *
  * <p>The checkpoint is adopted only when the apply thread has passed its index in this replica's own log. All entries that it covers are then
  * committed here, and their configurations are stored, just as for a checkpoint of its own. The log and the votes are not touched.
@@ -59,7 +59,8 @@ public final class CheckpointFetch {
     /** Returns true if {@link #advance} has work for a halted replica. Does not block. */
     public boolean isDue() {
         return !adopted
-                && state.isOfDroppedVersion()
+                && state.needsReplacement()
+                && state.mayBeReplaced()
                 && (received.isPresent() || System.nanoTime() - nextAttemptNanos >= 0);
     }
 
@@ -142,7 +143,7 @@ public final class CheckpointFetch {
         driver.adoptForRestart(checkpoint);
         adopted = true;
         log.info(
-                "[{}/{}] reopens from another member's checkpoint at index {}, because this build lacks its apply version",
+                "[{}/{}] reopens from another member's checkpoint at index {}",
                 host.self(),
                 state.descriptor().shard(),
                 checkpoint.index());

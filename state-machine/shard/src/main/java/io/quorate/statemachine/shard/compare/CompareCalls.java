@@ -21,7 +21,7 @@ record CompareCalls(PeerId self, PeerTransport transport) {
 
     private static final int VERSION = 1;
 
-    /** The kinds of calls, by their ordinal. All but the first begin with a group and a comparison's id, and get a {@link ScanState}. */
+    /** The kinds of calls, by their ordinal. All but the first and the last begin with a group and a comparison's id, and get a {@link ScanState}. */
     enum Kind {
         /** A list of {@link LogReport}s, which is answered by those of the same groups. */
         LOGS,
@@ -38,7 +38,9 @@ record CompareCalls(PeerId self, PeerTransport transport) {
         /** As {@link #PIN}, followed by the build that the coordinator expects, and a flag that says whether it runs in the background. */
         PIN_OWN,
         /** As a slow {@link #SCAN}, but of one {@link KeyRange}, whose first key and budget follow. Release 0.5 lacks this kind. */
-        SCAN_RANGE
+        SCAN_RANGE,
+        /** A list of reports of {@link OutcomeExchange}, which is answered by those of the same groups. Release 0.7 lacks this kind. */
+        OUTCOMES
     }
 
     record Request(PeerId sender, Kind kind, Bytes body) {}

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -46,6 +47,7 @@ final class ComparedLog implements ChainListener {
     /** The newest run as it was after each recent batch. Runs are immutable and stay true, so a stale element does no harm. */
     private final LogRun[] recent = new LogRun[RECENT_BATCHES];
 
+    private volatile BooleanSupplier mayBeReplaced = () -> true;
     private volatile LogChain chain = LogChain.EMPTY;
     private volatile Optional<LogRun> beforeRestart;
     private volatile long marked;
@@ -63,6 +65,11 @@ final class ComparedLog implements ChainListener {
         this.exchange = exchange;
         this.beforeRestart = mark.read();
         this.marked = appliedBefore();
+    }
+
+    /** Sets a further condition for installing a checkpoint. */
+    void installOnlyIf(BooleanSupplier allowed) {
+        mayBeReplaced = allowed;
     }
 
     /** Keeps the floor when the group is opened again, which is also what follows an election that the floor has refused. */
@@ -136,6 +143,9 @@ final class ComparedLog implements ChainListener {
 
     @Override
     public boolean mayInstallFrom(PeerId leader) {
+        if (!mayBeReplaced.getAsBoolean()) {
+            return false;
+        }
         if (replica.isStopped() || chain.runs().isEmpty() && beforeRestart.isEmpty()) {
             return !replica.isStopped();
         }

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.period.Bookmark;
@@ -17,8 +18,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -27,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /** One opening of a replica with data, and what comparisons have found about it. Thread-safe. */
 final class ComparedReplica {
     private static final Logger log = LoggerFactory.getLogger(ComparedReplica.class);
+
+    /** This is longer than two rounds of {@link OutcomeExchange}. It passes only if the leader runs an earlier release, or is gone. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(5);
 
     final HostedShard shard;
     final UUID group;
@@ -51,6 +57,7 @@ final class ComparedReplica {
     private final AtomicBoolean settingAside = new AtomicBoolean();
     private volatile Optional<String> stopped = Optional.empty();
     private volatile boolean disputed;
+    private volatile Optional<OutcomeCheck> outcomes = Optional.empty();
 
     /** The replicas have agreed on all keys below this one since the last dispute. */
     private volatile Bytes agreedBelow = Bytes.EMPTY;
@@ -77,6 +84,23 @@ final class ComparedReplica {
         this.disputed = Files.exists(disputeFile);
 
         showWarning();
+    }
+
+    /** Sets what compares this replica's outcomes with the acknowledged ones. */
+    void checkOutcomesWith(OutcomeCheck check) {
+        outcomes = Optional.of(check);
+    }
+
+    /** A replica whose outcomes are about to be found wrong must not help to outvote the one that answered. Blocks for a few seconds at most. */
+    void requireConfirmed(long lsn) {
+        try {
+            if (outcomes.isPresent() && !outcomes.get().awaitConfirmed(lsn, CONFIRMATION_TIMEOUT)) {
+                throw new IllegalStateException("its outcomes are not the acknowledged ones");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CancellationException("the node is stopping");
+        }
     }
 
     ShardId name() {

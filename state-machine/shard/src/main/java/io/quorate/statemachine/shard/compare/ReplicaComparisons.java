@@ -74,7 +74,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     /**
      * What the comparisons need of their node.
      *
-     * @param directory holds three small files for each group
+     * @param directory holds a few small files for each group
      * @param changed returns the replicas that may have changed since a reader's last call
      */
     public record Host(
@@ -100,6 +100,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private final Executor verifiers;
     private final Executor scheduled;
     private final LogExchange logs;
+    private final OutcomeExchange outcomes;
     private final StateScans scans;
     private final Map<UUID, ComparedReplica> replicas = new ConcurrentHashMap<>();
     private final Map<String, Verifying> verifying = new ConcurrentHashMap<>();
@@ -124,6 +125,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         this.verifiers = pool("verify", VERIFY_THREADS);
         this.scheduled = pool("compare-states", 1);
         this.logs = new LogExchange(calls, loop);
+        this.outcomes = new OutcomeExchange(calls, loop);
         this.scans = new StateScans(
                 host, replicas, pool("verify-scan", VERIFY_THREADS), pool("compare-scan", 1), threads.cpu());
         transport.serve(this);
@@ -145,10 +147,15 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         return directory.resolve(group + ".applied");
     }
 
+    private static Path outcomeFile(Path directory, UUID group) {
+        return directory.resolve(group + ".outcomes");
+    }
+
     /** Deletes the files of a replica that is being removed. */
     public static void deleteFiles(Path directory, UUID group) throws IOException {
         Files.deleteIfExists(disputeFile(directory, group));
         Files.deleteIfExists(markFile(directory, group));
+        Files.deleteIfExists(outcomeFile(directory, group));
         Files.deleteIfExists(bookmarkFile(directory, group));
     }
 
@@ -224,6 +231,12 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
             driver.state().listen(compared);
             replicas.put(replica.group, replica);
             logs.add(compared);
+            compared.installOnlyIf(driver::takesCheckpoints);
+            driver.state().recordOutcomesIn(outcomeFile(host.directory(), replica.group));
+            if (driver.state().checksLastOutcomes()) {
+                replica.checkOutcomesWith(driver.state().outcomes());
+                outcomes.add(replica.group, driver, group);
+            }
         }
     }
 
@@ -270,12 +283,13 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
             }
         }
         scans.expire();
-        return logs.round(changed);
+        return CompletableFuture.allOf(logs.round(changed), outcomes.round(changed));
     }
 
     private synchronized void forget(ComparedReplica replica) {
         if (replicas.remove(replica.group, replica)) {
             logs.remove(replica.group);
+            outcomes.remove(replica.group);
         }
     }
 
@@ -367,7 +381,12 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public CompletableFuture<Bytes> answer(Bytes bytes) {
         CompareCalls.Request request = calls.read(bytes);
         return CompletableFuture.supplyAsync(
-                () -> request.kind() == CompareCalls.Kind.LOGS ? logs.answer(request) : scans.answer(request), loop);
+                () -> switch (request.kind()) {
+                    case LOGS -> logs.answer(request);
+                    case OUTCOMES -> outcomes.answer(request);
+                    default -> scans.answer(request);
+                },
+                loop);
     }
 
     @Override

@@ -110,6 +110,7 @@ final class StateScan {
                     return keys.add(key, value);
                 },
                 pause);
+        replica.requireConfirmed(lsn);
         return new MultiMasterGroup.Fingerprint(lsn, sha.finish(), keys.rows());
     }
 

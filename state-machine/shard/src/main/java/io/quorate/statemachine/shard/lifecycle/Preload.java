@@ -7,6 +7,7 @@ import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.StateCopy;
+import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
@@ -119,6 +120,11 @@ final class Preload {
                 working = true;
                 receivedBytes += record.length();
                 return answer(apply(record));
+            } catch (OutcomeDiffersException e) {
+                ended = Optional.of("shard " + descriptor.shard() + " cannot be restored: " + e.getMessage()
+                        + ". Restore it with the build that answered. If that was a later one, first restore with --to-lsn "
+                        + (e.firstLsn() - 1)
+                        + " --pause, then deploy it, and repeat with --resume. If it is gone, pass --accept");
             } catch (RuntimeException | Error e) { // as a replica, which parks
                 log.error("[{}] cannot be preloaded", descriptor.shard(), e);
                 ended = Optional.of("shard " + descriptor.shard() + " cannot be preloaded: " + e.getMessage());

@@ -49,6 +49,9 @@ record ReplicaAssembly(HostResources host, NodeContext node, ReplicaChecks check
                 host.directory().live(group),
                 marks,
                 committed);
+        if (!file.founds()) {
+            state.joinsLate();
+        }
         state.checkpoints().useChecks(stores);
         state.upkeep().useReaders(node.executors().prefetch());
         Duration interval = state.checkpointInterval().orElse(host.settings().checkpointInterval());

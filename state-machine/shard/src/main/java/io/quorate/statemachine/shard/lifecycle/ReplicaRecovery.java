@@ -458,6 +458,10 @@ public final class ReplicaRecovery {
         state.checkVersions();
         state.checkSkips();
         state.keepChain();
+        lives.served()
+                .find(shard.groupId())
+                .ifPresent(
+                        own -> state.checkWith(own.driver().state().outcomes().forReplay()));
         log.deliver(state.position(), (epoch, index, payload) -> {
             if (payload.isEmpty()) {
                 state.skip(epoch, index);

@@ -27,6 +27,7 @@ import io.quorate.statemachine.shard.read.PrimaryWatch;
 import io.quorate.statemachine.shard.read.ShardReads;
 import io.quorate.statemachine.shard.standby.LogShipping;
 import io.quorate.statemachine.shard.standby.ReplicaFencing;
+import io.quorate.statemachine.shard.write.OutcomeLogging;
 import io.quorate.statemachine.shard.write.RetentionLimit;
 import io.quorate.statemachine.shard.write.ShardAppends;
 import io.quorate.statemachine.shard.write.ShardTime;
@@ -38,6 +39,7 @@ import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.log.AppendOutcome;
@@ -95,6 +97,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     private final ServingGate gate;
     private final TimerFiring timers;
     private final StepLogging steps;
+    private final OutcomeLogging outcomes;
     private final ReplicaReport report;
 
     ShardReplica(
@@ -139,6 +142,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         this.report =
                 new ReplicaReport(context, committed, timers, () -> readyEpoch().isPresent());
         this.steps = new StepLogging(context, appends);
+        this.outcomes = new OutcomeLogging(context, appends);
     }
 
     private OptionalLong readyEpoch() {
@@ -263,6 +267,11 @@ final class ShardReplica implements HostedShard, GroupEvents {
         }
         activity().noteWork();
         return shared.executors().forCaller(gate.read(() -> reads.query(query, consistency, timeout)));
+    }
+
+    /** Logs a record without an effect. A standby logs it too, and rejects it at apply. */
+    CompletableFuture<AppendOutcome> logBlank(Duration timeout) {
+        return appends.appendInternal(BatchSequencer.BLANK, timeout);
     }
 
     /** As {@link ShardReads#confirmedIndex}. */
@@ -398,6 +407,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         reads.expire(nowNanos);
         timers.tick(nowNanos);
         steps.tick(nowNanos);
+        outcomes.tick(nowNanos);
         if (state.feed().hasSinks()) {
             state.feed().leads(leadership());
         }
@@ -405,7 +415,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
     }
 
     private boolean hasDeadlines() {
-        return appends.hasWaiters() || reads.hasWaiters() || steps.isUnfinished();
+        return appends.hasWaiters() || reads.hasWaiters() || steps.isUnfinished() || outcomes.isPending();
     }
 
     boolean hasBacklog() {
@@ -453,7 +463,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
 
     @Override
     public CompletableFuture<Void> pauseProposals() {
-        return appends.batcher().hold();
+        return appends.pause();
     }
 
     @Override

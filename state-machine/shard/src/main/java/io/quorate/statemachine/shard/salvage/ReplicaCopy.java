@@ -10,6 +10,7 @@ import io.quorate.statemachine.replica.HeldWrites;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.StoredChain;
+import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.apply.CheckpointStorage;
 import io.quorate.statemachine.shard.apply.EntryMarks;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -252,6 +253,7 @@ public final class ReplicaCopy {
                     new LogBeginning(new LogVersions(1, shard.applyVersion()), shard.groupId(), shard.standby()),
                     verdicts(),
                     EntryJournal.NONE);
+            machine.checkWith(OutcomeCheck.acceptingAll());
             held = held.map(writes -> writes.with(StoredChain.read(shard.groupId(), store)));
             int failures = failed.size();
             try {

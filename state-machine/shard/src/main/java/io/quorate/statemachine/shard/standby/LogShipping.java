@@ -39,6 +39,7 @@ import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OutcomeDigest;
 import io.quorate.wal.ship.OwnedKeys;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.ship.ShipAnswer;
@@ -58,9 +59,12 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 
 /** {@link ShardShipping} of one replica . */
 public final class LogShipping implements ShardShipping {
+    private static final int MAX_SHIPPED_OUTCOMES = 256;
+
     private final ShardContext shard;
     private final AppliedState state;
     private final ShardAppends appends;
@@ -178,7 +182,29 @@ public final class LogShipping implements ShardShipping {
                         .within(
                                 entries.get(0).lsn(),
                                 entries.get(entries.size() - 1).lsn());
-        return new ShippedEntries(standing().history(), before, entries, skipped, steps);
+        return new ShippedEntries(standing().history(), before, entries, skipped, steps, outcomesOf(entries));
+    }
+
+    /** A few digests are enough, because each covers all before it. Writes from before the feature level stay readable for earlier releases. */
+    private List<OutcomeDigest> outcomesOf(List<LogEntry> entries) {
+        if (entries.isEmpty() || state.facts().versions().featureLevel() < VersionSupport.OUTCOMES) {
+            return List.of();
+        }
+        List<OutcomeDigest> known = state.outcomes()
+                .between(
+                        entries.get(0).lsn().value(),
+                        entries.get(entries.size() - 1).lsn().value());
+        if (known.isEmpty()
+                || entries.stream()
+                        .anyMatch(entry -> entry.kind() == EntryKind.USER
+                                && entry.lsn().value() < known.get(0).origin())) {
+            return List.of();
+        }
+        int stride = known.size() / MAX_SHIPPED_OUTCOMES + 1;
+        return IntStream.range(0, known.size())
+                .filter(at -> (known.size() - 1 - at) % stride == 0)
+                .mapToObj(known::get)
+                .toList();
     }
 
     @Override

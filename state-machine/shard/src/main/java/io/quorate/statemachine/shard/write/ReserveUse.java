@@ -21,7 +21,7 @@ record ReserveUse(ShardContext shard) {
 
     private boolean admits(LogRecord record) {
         return switch (record.kind()) {
-            case SLOT, DEMOTE, PROMOTE, GUARD -> true;
+            case SLOT, DEMOTE, PROMOTE, GUARD, OUTCOME -> true;
             case STRIPE -> !addsFile(StripeCommand.decode(record.payload()));
             case SESSION_OPEN, SESSION_TOUCH, SESSION_CLOSE ->
                 shard.node().disk().takesDeletions();

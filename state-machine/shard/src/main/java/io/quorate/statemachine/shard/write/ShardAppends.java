@@ -5,6 +5,7 @@ import io.quorate.statemachine.host.ShardTimes;
 import io.quorate.statemachine.replica.KvOwnership;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredWallClock;
+import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.LeaseGate;
 import io.quorate.statemachine.shard.NodeContext;
 import io.quorate.statemachine.shard.ShardContext;
@@ -17,6 +18,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
@@ -43,6 +45,9 @@ public final class ShardAppends {
     /** In place of a refusal for good, by a state that the log may have left behind. */
     public static final Rejected NOT_CURRENT =
             new Rejected(RejectReason.NOT_LEADER, "this replica does not lead, or only begins to");
+
+    /** A record for a batch that has only its header to tell. */
+    static final LogRecord OUTCOME = LogRecord.sessionless(EntryKind.OUTCOME, Bytes.EMPTY);
 
     private final ShardContext shard;
     private final ConsensusGroup group;
@@ -362,7 +367,11 @@ public final class ShardAppends {
         }
         long now = time.now(epoch);
         return new EntryBatch(
-                shard.descriptor().cluster(), shard.descriptor().generation(), now, time.withWallClock(records, now));
+                shard.descriptor().cluster(),
+                shard.descriptor().generation(),
+                now,
+                records.size() == 1 && records.get(0) == OUTCOME ? records : time.withWallClock(records, now),
+                shard.state().logsOutcomes() ? shard.state().outcomes().header() : Optional.empty());
     }
 
     /**
@@ -462,6 +471,26 @@ public final class ShardAppends {
     /** Where appends wait: for whoever hands leadership over. */
     public RaftBatcher batcher() {
         return batcher;
+    }
+
+    /** Holds the batcher until {@link #resume}. The result completes when the log has all that was submitted, and its outcomes. */
+    public CompletableFuture<Void> pause() {
+        CompletableFuture<Void> drained = batcher.hold();
+        return shard.state().checksLastOutcomes()
+                ? drained.thenComposeAsync(
+                        done -> logLastOutcomes(), node.executors().workers())
+                : drained;
+    }
+
+    /** Otherwise a successor with another build could lead before it has been compared with this leader. */
+    private CompletableFuture<Void> logLastOutcomes() {
+        OutcomeCheck outcomes = shard.state().outcomes();
+        if (!current || !shard.state().logsOutcomes() || !outcomes.isUnlogged() || outcomes.isUnconfirmed()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return CompletableFuture.completedFuture(List.of(OUTCOME))
+                .thenCompose(records -> submit(new PendingBatch(stamp(records), List.of())))
+                .handle((ended, failure) -> null);
     }
 
     /** Ends a hold of the batcher. */

@@ -3,6 +3,8 @@ package io.quorate.statemachine.shard.apply;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.concurrent.Watermark;
+import io.quorate.statemachine.kv.KvApplication;
+import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.replica.EntryVerdicts;
 import io.quorate.statemachine.replica.LogBeginning;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
@@ -13,6 +15,8 @@ import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredOwnedKeys;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredVersionSteps;
+import io.quorate.statemachine.replica.outcome.OutcomeCheck;
+import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.shard.health.ShardMetrics;
 import io.quorate.statemachine.shard.own.OwnStateStore;
 import io.quorate.statemachine.shard.own.OwnStores;
@@ -41,6 +45,7 @@ import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.OwnedKeys;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +67,9 @@ public final class AppliedState {
     private static final Logger log = LoggerFactory.getLogger(AppliedState.class);
     /** For those who read, to end: queries are interrupted by then. */
     private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(5);
+
+    /** How long a follower's checkpoint waits for the leader's outcomes. They come with the next batch, unless the leader is gone. */
+    private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(1);
 
     private final ShardDescriptor descriptor;
     private final LogBeginning beginning;
@@ -87,6 +95,11 @@ public final class AppliedState {
     private final StoreUpkeep upkeep = new StoreUpkeep(checkpoints);
     private final ReplicaFeed feed = new ReplicaFeed();
     private volatile ChainListener chainListener = ChainListener.NONE;
+
+    private volatile OutcomeCheck outcomes = new OutcomeCheck();
+    private volatile boolean replacementAllowed;
+    private volatile boolean joinsLate;
+    private volatile boolean closing;
 
     private volatile UnaryOperator<StateStore> manager = UnaryOperator.identity();
     private volatile long clusterTimeMillis;
@@ -306,6 +319,55 @@ public final class AppliedState {
         chainListener = listener;
     }
 
+    /** Sets the file in which outcomes outlast the process, before the state is opened. */
+    public void recordOutcomesIn(Path file) {
+        if (checksLastOutcomes()) {
+            outcomes = new OutcomeCheck(file);
+        }
+    }
+
+    public OutcomeCheck outcomes() {
+        return outcomes;
+    }
+
+    /**
+     * Returns false for the built-in applications, which no deployment changes. The headers of later batches still check them, but their last
+     * outcomes are worth neither a file nor an entry.
+     */
+    public boolean checksLastOutcomes() {
+        return !isWitness() && !(application instanceof KvApplication || application instanceof LogApplication);
+    }
+
+    /** Returns true if this log's batches carry its leader's outcomes. Those of a standby come with its primary's entries instead. */
+    public boolean logsOutcomes() {
+        StateFacts now = facts;
+        return now.versions().featureLevel() >= VersionSupport.OUTCOMES
+                && !now.standing().standby();
+    }
+
+    /** Lets another member's checkpoint replace a state whose outcomes differ. Without that, the replica stays halted. */
+    public void allowReplacement() {
+        replacementAllowed = true;
+    }
+
+    /** Notes that this member was added to a running shard, whose early entries another build may have answered. */
+    public void joinsLate() {
+        joinsLate = true;
+    }
+
+    /** Returns false while the outcomes differ, unless an operator has asked for a member's checkpoint, or this new member has none yet. */
+    public boolean mayBeReplaced() {
+        return replacementAllowed
+                || outcomes.difference()
+                        .map(found -> joinsLate && checkpoints.latest().isEmpty() && !found.isDisputed())
+                        .orElse(true);
+    }
+
+    /** Returns true if the replica can go on only from another member's checkpoint, now or after {@link #allowReplacement}. */
+    public boolean needsReplacement() {
+        return isOfDroppedVersion() || outcomes.difference().isPresent();
+    }
+
     /** Sets what takes over each store that is opened, before the first one is. */
     public void manageStores(UnaryOperator<StateStore> with) {
         manager = with;
@@ -335,6 +397,7 @@ public final class AppliedState {
 
     /** Ends the feed. A long entry may delay the {@link #close}, and a kill during that wait does not count against the entry. */
     public void beginClose() {
+        closing = true;
         feed.close();
         upkeep.beginClose();
         stopCountingDeaths();
@@ -401,6 +464,12 @@ public final class AppliedState {
                     verdicts,
                     journal);
             replica.keepChain();
+            replacementAllowed = false;
+            try {
+                replica.checkWith(outcomes);
+            } catch (OutcomeDiffersException e) {
+                log.debug("[{}] the checkpoint is unusable", descriptor.shard(), e);
+            }
             replica.announceTo(fatalEntries::beginEntry);
             replica.askForHintsIf(fatalEntries::allowsHints);
             reader.useOutcomes(replica.recentOutcomes());
@@ -448,6 +517,7 @@ public final class AppliedState {
         if (why.isEmpty() && store instanceof OwnStateStore own) {
             why = own.unopened();
         }
+        why = why.or(outcomes::difference);
         reader.refuseBecause(why.map(Throwable::getMessage));
         return why;
     }
@@ -506,7 +576,7 @@ public final class AppliedState {
         return replica.pendingBytes();
     }
 
-    /** Writes what was applied, in one batch of the store. Whoever waits hears of it at {@link #publish(long)}. */
+    /** Writes what was applied, in one batch of the store. Whoever waits hears of it at {@link #publish(long, boolean)}. */
     void commit() {
         synchronized (applying) {
             try {
@@ -546,11 +616,16 @@ public final class AppliedState {
 
     /** Tells where it has come: completes what waits for it, in this thread. */
     void publish() {
-        publish(0);
+        publish(0, false);
     }
 
-    /** @param bytes of entries that the store holds since the last call, and a checkpoint does not */
-    void publish(long bytes) {
+    /**
+     * @param bytes of entries that the store holds since the last call, and a checkpoint does not
+     * @param answers true if this replica has proposed one of them
+     */
+    void publish(long bytes, boolean answers) {
+        boolean primaryDecides = replica.isStandby() && replica.versions().featureLevel() >= VersionSupport.OUTCOMES;
+        outcomes.publish(replica.lastCallLsn(), answers && !primaryDecides);
         maker.applied(bytes);
         chainListener.published(replica.chain());
         pins.written(replica.position().index());
@@ -593,11 +668,27 @@ public final class AppliedState {
         StateStore open = reader.enter();
         try {
             StateFacts before = facts;
-            Position position = maker.make(open, before.slotNeed(), lsnIndex, allowed);
+            Position position = maker.make(open, before.slotNeed(), lsnIndex, allowed, this::awaitConfirmed);
+            outcomes.keepFrom(
+                    position.index(),
+                    before.slotNeed().map(need -> need.first().value()).orElse(Long.MAX_VALUE));
             checkpointVersions.written(before.versions().applyVersion(), position.index());
             return position;
         } finally {
             use.exit();
+        }
+    }
+
+    /** A state that turns out to be wrong must not replace the last good checkpoint. */
+    private void awaitConfirmed(Position written) throws IOException {
+        boolean waits = logsOutcomes() && checksLastOutcomes() && !closing;
+        try {
+            if (!outcomes.awaitConfirmed(written.lsn().value(), waits ? CONFIRMATION_TIMEOUT : Duration.ZERO)) {
+                throw new IOException("the replica keeps its checkpoint, because its outcomes differ");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while a checkpoint waited for the leader's outcomes");
         }
     }
 
@@ -708,6 +799,7 @@ public final class AppliedState {
         }
         journal.close();
         chainListener.close();
+        outcomes.release();
         ReadUnavailableException closed = StateReader.unavailable("the replica closed");
         appliedIndex.fail(closed);
         appliedLsn.fail(closed);

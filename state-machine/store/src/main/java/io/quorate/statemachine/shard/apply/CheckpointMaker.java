@@ -15,6 +15,11 @@ final class CheckpointMaker {
     private final SlotJournal journal;
     private final AtomicLong bytesSince = new AtomicLong();
 
+    /** Runs between the writing of a checkpoint and its publication, which it prevents by throwing. */
+    interface Approval {
+        void approve(Position written) throws IOException;
+    }
+
     CheckpointMaker(CheckpointStorage storage, SlotJournal journal) {
         this.storage = storage;
         this.journal = journal;
@@ -38,7 +43,7 @@ final class CheckpointMaker {
      * @param allowed asked while none can be replaced; false refuses
      * @return what is durable afterwards; index -1 if nothing was applied yet
      */
-    Position make(StateStore store, Optional<SlotNeed> need, LsnIndex index, BooleanSupplier allowed)
+    Position make(StateStore store, Optional<SlotNeed> need, LsnIndex index, BooleanSupplier allowed, Approval approval)
             throws IOException {
         journal.makeDurable(store.position().lsn()); // most of it while nothing waits for the storage
         synchronized (storage) {
@@ -53,6 +58,7 @@ final class CheckpointMaker {
             Path staging = storage.prepareStaging();
             Position position = store.checkpoint(staging);
             journal.makeDurable(position.lsn());
+            approval.approve(position);
             index.note(position);
             if (position.index() >= 0) { // that of a witness stays behind its state
                 storage.publish(staging, position);

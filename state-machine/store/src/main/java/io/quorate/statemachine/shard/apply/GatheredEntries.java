@@ -6,6 +6,7 @@ import io.quorate.statemachine.store.Position;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.EntryBatch;
+import io.quorate.wal.log.EntryKind;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -52,6 +53,9 @@ final class GatheredEntries {
     /** Of the entries that are unanswered. */
     private long bytes;
 
+    /** True if this replica has proposed one of them. */
+    private boolean proposed;
+
     private long beganNanos;
 
     /** @param applied hears how far the store is, before anybody is answered */
@@ -72,6 +76,7 @@ final class GatheredEntries {
 
     /** What was gathered is not in the store, and will not be: its submitter relies on what the engine said. */
     void clear() {
+        proposed = false;
         bytes = 0;
         while (!unanswered.isEmpty()) {
             unanswered.poll().pending().ifPresent(PendingBatch::markSettled);
@@ -94,7 +99,8 @@ final class GatheredEntries {
         listener.reached(entry.index(), state.clusterTimeMillis());
         kept.applied(entry.index(), length);
         unanswered.add(new Applied(submitted, outcomes, entry.epoch(), entry.index()));
-        bytes += length;
+        bytes += entries.records().size() == 1 && entries.records().get(0).kind() == EntryKind.OUTCOME ? 0 : length;
+        proposed |= submitted.isPresent();
         if (last
                 || state.keepsOwnState()
                 || isFull()
@@ -160,7 +166,8 @@ final class GatheredEntries {
         Position at = state.position();
         log.applied(at.index());
         applied.accept(at);
-        state.publish(bytes);
+        state.publish(bytes, proposed);
+        proposed = false;
         bytes = 0;
         listener.applied(nanoTime.getAsLong() - beganNanos);
         DeferredWakeups.during(() -> answerUpTo(at));

@@ -2,8 +2,10 @@ package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
+import io.quorate.statemachine.replica.outcome.BatchOutcome;
+import io.quorate.statemachine.replica.outcome.OutcomeCheck;
+import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
-import io.quorate.statemachine.shard.own.UnreadableSaveException;
 import io.quorate.statemachine.store.Position;
 import io.quorate.wal.engine.ChosenEntry;
 import io.quorate.wal.engine.GroupListener;
@@ -43,6 +45,7 @@ public final class ReplicaDriver implements GroupListener {
     private final AppliedState state;
     private final ReplicaHealth health;
     private final KeptLog kept;
+    private final StateHalts halts;
     private final Work applying;
     private final Work opening;
     private final FinalCheckpoint finalCheckpoint;
@@ -61,6 +64,7 @@ public final class ReplicaDriver implements GroupListener {
         this.state = state;
         this.health = health;
         this.kept = kept;
+        this.halts = new StateHalts(state, health, () -> name, () -> events.parked());
         this.applying = Work.of("apply", state.descriptor().shard(), Work.Pace.PROMPT);
         this.opening = Work.of("opening the state", state.descriptor().shard(), Work.Pace.STEADY);
         this.name = state.descriptor().shard().value();
@@ -117,7 +121,7 @@ public final class ReplicaDriver implements GroupListener {
         state.wasAppliedBefore(applied.appliedBefore());
         state.journal().letGoWhen(this::isClosing);
         openState(() -> false, true);
-        haltsAsUnusable();
+        halts.ifUnusable();
         running = true;
     }
 
@@ -211,6 +215,10 @@ public final class ReplicaDriver implements GroupListener {
         } catch (RuntimeException | IOException | Error e) {
             log.error("[{}] what was applied before entry {} cannot be answered", name, index, e);
         }
+        if (cause instanceof OutcomeDiffersException difference) {
+            halts.at(difference);
+            return;
+        }
         Lsn lsn = state.stored().lsn();
         health.park(lsn, index, cause);
         log.error(
@@ -225,6 +233,17 @@ public final class ReplicaDriver implements GroupListener {
         events.parked();
     }
 
+    /** As {@link OutcomeCheck#heard}; it halts the replica at a difference. Any thread may call this. */
+    public void compare(BatchOutcome theirs, long leaderEpoch) {
+        try {
+            if (running) {
+                state.outcomes().heard(theirs, leaderEpoch);
+            }
+        } catch (OutcomeDiffersException e) {
+            halts.at(e);
+        }
+    }
+
     /** Writes a checkpoint while apply continues, on any thread. Returns the position that is durable afterwards. */
     public Position checkpoint() throws IOException {
         Position position = state.checkpoint(() -> running);
@@ -232,6 +251,11 @@ public final class ReplicaDriver implements GroupListener {
             log.info("[{}] checkpoint at lsn {} index {}", name, position.lsn(), position.index());
         }
         return position;
+    }
+
+    @Override
+    public boolean takesCheckpoints() {
+        return state.mayBeReplaced();
     }
 
     @Override
@@ -280,8 +304,11 @@ public final class ReplicaDriver implements GroupListener {
 
     @Override
     public void verify(StateCheckpoint received, boolean filesChecked) throws IOException {
+        if (!takesCheckpoints()) {
+            throw new IOException("the replica keeps its state, whose outcomes differ, until an operator decides");
+        }
         state.verify(received.directory(), filesChecked);
-        refuseIfUnreadable(received.directory(), false);
+        halts.refuseIfUnreadable(received.directory(), false);
     }
 
     /**
@@ -294,22 +321,7 @@ public final class ReplicaDriver implements GroupListener {
      * @throws IOException if the checkpoint must not be installed
      */
     public void refuseIfUnreadable(Path checkpoint) throws IOException {
-        refuseIfUnreadable(checkpoint, true);
-    }
-
-    private void refuseIfUnreadable(Path checkpoint, boolean mayRelease) throws IOException {
-        try {
-            state.checkOpens(checkpoint, mayRelease);
-        } catch (UnreadableSaveException e) {
-            IOException refusal = new IOException("a received checkpoint cannot be opened: " + e.getMessage(), e);
-            if (!health.isParked()) {
-                log.error("[{}] halted: {}", name, refusal.getMessage(), e);
-            }
-            health.park(
-                    new Lsn(state.appliedLsn().value()), state.appliedIndex().value() + 1, refusal);
-            events.parked();
-            throw refusal;
-        }
+        halts.refuseIfUnreadable(checkpoint, true);
     }
 
     @Override
@@ -329,7 +341,7 @@ public final class ReplicaDriver implements GroupListener {
             finishInstall(() -> {}, false);
         } catch (IOException | RuntimeException e) {
             giveBack(received, e);
-            haltWithoutState(before, e);
+            halts.withoutState(before, e);
             throw e;
         }
         state.checkpoints().setAfterDeletions(true); // The entries that it has skipped may have been deletions.
@@ -367,14 +379,6 @@ public final class ReplicaDriver implements GroupListener {
         }
     }
 
-    /** The old state is closed and the received one did not open. Another checkpoint or a restart mends that. */
-    private void haltWithoutState(Position at, Exception cause) {
-        state.reader().refuseBecause(Optional.of("a received checkpoint cannot be opened: " + cause));
-        health.park(at.lsn(), at.index() + 1, cause);
-        log.error("[{}] halted: a received checkpoint cannot be opened", name, cause);
-        events.parked();
-    }
-
     /** Waits for a checkpoint that is being written, allows no further one, and runs an action. */
     public void beginInstall(Runnable action) {
         state.betweenCheckpoints(() -> {
@@ -394,7 +398,7 @@ public final class ReplicaDriver implements GroupListener {
 
     /** @param irrevocable true if the earlier checkpoints are gone, so that the replica must keep this one even if it cannot open it */
     private void finishInstall(Runnable opened, boolean irrevocable) throws IOException {
-        boolean unusable = openState(this::isClosing, irrevocable) ? haltsAsUnusable() : haltsAsClosing();
+        boolean unusable = openState(this::isClosing, irrevocable) ? halts.ifUnusable() : halts.asClosing();
         opened.run();
         running = true;
         if (unusable) {
@@ -407,26 +411,9 @@ public final class ReplicaDriver implements GroupListener {
 
     /** If the state cannot be used, nothing is read or applied any more, and the replica does not lead. */
     void parkIfUnusable() {
-        if (haltsAsUnusable()) {
+        if (halts.ifUnusable()) {
             events.parked();
         }
-    }
-
-    /** Nothing is applied after a checkpoint that was not opened; a restart opens it. */
-    private boolean haltsAsClosing() {
-        Position at = state.position();
-        health.park(
-                at.lsn(), at.index() + 1, new IOException("it closes while a query reads what a snapshot replaces"));
-        return true;
-    }
-
-    private boolean haltsAsUnusable() {
-        Optional<RuntimeException> unusable = state.unusable();
-        unusable.ifPresent(e -> {
-            health.park(state.position().lsn(), state.position().index() + 1, e);
-            log.error("[{}] halted: {}", name, e.getMessage());
-        });
-        return unusable.isPresent();
     }
 
     @Override

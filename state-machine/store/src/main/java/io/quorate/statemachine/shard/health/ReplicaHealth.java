@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.health;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.replica.EntryHeldException;
 import io.quorate.statemachine.replica.SkippedEntryAppliedException;
+import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.topology.Consensus;
 import io.quorate.wal.log.LegacyMessages;
 import io.quorate.wal.log.Lsn;
@@ -67,6 +68,11 @@ public final class ReplicaHealth {
             poison = Optional.of(new HaltedEntry(held.lsn(), index, held.checksum(), true, "held"));
         }
         haltCause = Optional.of(cause);
+        if (cause instanceof OutcomeDiffersException) {
+            parked = cause.getMessage()
+                    + ". Restart it with the build that answered, or see 'quorate shards reconcile --help'";
+            return;
+        }
         ranOutOfSpace |= OutOfSpace.isCauseOf(cause);
         diverged |= cause instanceof SkippedEntryAppliedException;
         parked = diverged

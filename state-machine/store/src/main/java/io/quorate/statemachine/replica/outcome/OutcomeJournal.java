@@ -1,0 +1,269 @@
+package io.quorate.statemachine.replica.outcome;
+
+import io.quorate.wal.codec.Decoder;
+import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.io.DurableFiles;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.ship.OutcomeDigest;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A file with the outcomes that a replica has acknowledged, or has found equal to acknowledged ones, in the order of their batches. It is not
+ * synced: each record that survives is true, and one that is lost only leaves its entries unchecked. A failure of the file therefore stops
+ * nothing. Not thread-safe; {@link OutcomeCheck} guards it.
+ *
+ * <pre>
+ * header  u32 "QOJ1", i64 the accepted epoch or -1, u32 CRC32C
+ * record  i64 index, u64 hash of the batch, i64 origin, i64 LSN, u64 digest, u32 CRC32C
+ * </pre>
+ */
+final class OutcomeJournal {
+    private static final Logger log = LoggerFactory.getLogger(OutcomeJournal.class);
+    private static final int MAGIC = 0x514f4a31;
+    private static final int HEADER_BYTES = 16;
+    private static final int RECORD_BYTES = 44;
+    private static final int COPY_BYTES = 64 << 10;
+
+    /** Empty for a journal that remembers only its last record. */
+    private final Optional<Path> file;
+
+    private final List<BatchOutcome> unwritten = new ArrayList<>();
+    private Optional<RandomAccessFile> open = Optional.empty();
+    private Optional<BatchOutcome> last = Optional.empty();
+    private long acceptedEpoch;
+    private long records;
+
+    /** The record at which a replay continues. */
+    private long cursor;
+
+    /** @param acceptedEpoch counts unless the file names one */
+    OutcomeJournal(Optional<Path> file, long acceptedEpoch) {
+        this.file = file;
+        this.acceptedEpoch = acceptedEpoch;
+        if (file.filter(Files::exists).isPresent()) {
+            try {
+                Decoder header = new Decoder("the header", Decoder.verified("the header", read(0, HEADER_BYTES)));
+                if (header.i32() == MAGIC) {
+                    this.acceptedEpoch = header.u64();
+                    endAt((channel().length() - HEADER_BYTES) / RECORD_BYTES);
+                }
+            } catch (IOException | CorruptFormatException e) {
+                log.debug("{} begins again: {}", file.get(), e.toString());
+            }
+            release();
+        }
+    }
+
+    /** Outcomes that were logged in this epoch or before it no longer count. */
+    long acceptedEpoch() {
+        return acceptedEpoch;
+    }
+
+    Optional<BatchOutcome> last() {
+        return last;
+    }
+
+    /** Returns the record of a batch. This is quick for the batches of a replay, and reads nothing for a later one. */
+    Optional<BatchOutcome> at(long index) {
+        if (last.isEmpty() || index >= last.get().index()) {
+            return last.filter(newest -> newest.index() == index);
+        }
+        flush();
+        Optional<BatchOutcome> found = record(cursor);
+        if (found.isEmpty() || found.get().index() != index) {
+            cursor = first(outcome -> outcome.index() >= index);
+            found = record(cursor).filter(outcome -> outcome.index() == index);
+        }
+        cursor += found.isPresent() ? 1 : 0;
+        return found;
+    }
+
+    /** Returns the digests after the batches that end with an entry of this range. */
+    List<OutcomeDigest> between(long firstLsn, long lastLsn) {
+        flush();
+        List<OutcomeDigest> digests = new ArrayList<>();
+        long end = first(outcome -> outcome.digest().lsn() > lastLsn);
+        for (long at = first(outcome -> outcome.digest().lsn() >= firstLsn); at < end; at++) {
+            record(at).ifPresent(outcome -> digests.add(outcome.digest()));
+        }
+        return digests;
+    }
+
+    /** Adds a record, unless the journal has come that far. It is in the file after the next {@link #flush}. */
+    void add(BatchOutcome outcome) {
+        if (last.isEmpty() || outcome.index() > last.get().index()) {
+            last = Optional.of(outcome);
+            if (file.isPresent()) {
+                unwritten.add(outcome);
+            }
+        }
+    }
+
+    void flush() {
+        if (unwritten.isEmpty()) {
+            return;
+        }
+        Encoder out = new Encoder(HEADER_BYTES + unwritten.size() * RECORD_BYTES);
+        if (records == 0) {
+            out.raw(header());
+        }
+        unwritten.forEach(outcome -> out.raw(encode(outcome)));
+        try {
+            channel().seek(records == 0 ? 0 : offsetOf(records));
+            channel().write(out.toBytes().toArray());
+            records += unwritten.size();
+        } catch (IOException e) {
+            log.debug("{} lacks {} outcomes: {}", file.orElseThrow(), unwritten.size(), e.toString());
+        }
+        unwritten.clear();
+    }
+
+    /** Forgets the records from a batch on, because they are of another log or another chain. */
+    void dropFrom(long index) {
+        flush();
+        endAt(first(outcome -> outcome.index() >= index));
+    }
+
+    /** Drops the leading records that fail a test, once they are most of the file. The last one stays. */
+    void keepFrom(Predicate<BatchOutcome> needed) {
+        flush();
+        long dropped = Math.min(first(needed), records - 1);
+        if (dropped <= records / 2 || dropped * RECORD_BYTES < COPY_BYTES) {
+            return;
+        }
+        Path copy = file.orElseThrow().resolveSibling(file.get().getFileName() + ".new");
+        try {
+            try (RandomAccessFile out = new RandomAccessFile(copy.toFile(), "rw")) {
+                out.setLength(0);
+                out.write(header().toArray());
+                for (long at = offsetOf(dropped); at < offsetOf(records); at += COPY_BYTES) {
+                    out.write(read(at, (int) Math.min(COPY_BYTES, offsetOf(records) - at))
+                            .toArray());
+                }
+            }
+            release();
+            Files.move(copy, file.get(), StandardCopyOption.ATOMIC_MOVE);
+            records -= dropped;
+        } catch (IOException e) {
+            log.debug("{} keeps its old records: {}", file.get(), e.toString());
+        }
+    }
+
+    /** Durably forgets all records, and the outcomes that were logged up to an epoch. */
+    void accept(long epoch) throws IOException {
+        unwritten.clear();
+        release();
+        acceptedEpoch = Math.max(acceptedEpoch, epoch);
+        if (file.isPresent()) {
+            DurableFiles.writeAtomically(file.get(), header().buffer());
+        }
+        records = 0;
+        last = Optional.empty();
+    }
+
+    /** Closes the file until it is needed again. */
+    void release() {
+        flush();
+        try {
+            if (open.isPresent()) {
+                open.get().close();
+            }
+        } catch (IOException e) {
+            log.debug("cannot close {}: {}", file.orElseThrow(), e.toString());
+        }
+        open = Optional.empty();
+    }
+
+    /** A power loss may have left damaged records at the end. */
+    private void endAt(long count) {
+        records = count;
+        while (records > 0 && record(records - 1).isEmpty()) {
+            records--;
+        }
+        last = record(records - 1);
+        try {
+            if (file.isPresent() && channel().length() > offsetOf(records)) {
+                channel().setLength(offsetOf(records));
+            }
+        } catch (IOException e) {
+            log.debug("cannot shorten {}: {}", file.get(), e.toString());
+        }
+    }
+
+    /** Returns the number of the first record that passes a test, which all later ones pass too. A damaged record passes. */
+    private long first(Predicate<BatchOutcome> test) {
+        long low = 0;
+        long high = records;
+        while (low < high) {
+            long middle = (low + high) / 2;
+            if (record(middle).map(test::test).orElse(true)) {
+                high = middle;
+            } else {
+                low = middle + 1;
+            }
+        }
+        return low;
+    }
+
+    private Optional<BatchOutcome> record(long number) {
+        if (number < 0 || number >= records) {
+            return Optional.empty();
+        }
+        try {
+            Decoder in =
+                    new Decoder("an outcome", Decoder.verified("an outcome", read(offsetOf(number), RECORD_BYTES)));
+            return Optional.of(new BatchOutcome(in.u64(), in.u64(), new OutcomeDigest(in.u64(), in.u64(), in.u64())));
+        } catch (IOException | CorruptFormatException e) {
+            log.debug("cannot read record {} of {}: {}", number, file.orElseThrow(), e.toString());
+            return Optional.empty();
+        }
+    }
+
+    private static Bytes encode(BatchOutcome outcome) {
+        OutcomeDigest digest = outcome.digest();
+        Encoder out = new Encoder(RECORD_BYTES).u64(outcome.index()).u64(outcome.batchHash());
+        return out.u64(digest.origin())
+                .u64(digest.lsn())
+                .u64(digest.value())
+                .checksum()
+                .view();
+    }
+
+    private Bytes header() {
+        return new Encoder(HEADER_BYTES)
+                .i32(MAGIC)
+                .u64(acceptedEpoch)
+                .checksum()
+                .view();
+    }
+
+    private static long offsetOf(long number) {
+        return HEADER_BYTES + number * RECORD_BYTES;
+    }
+
+    private Bytes read(long offset, int length) throws IOException {
+        byte[] bytes = new byte[length];
+        channel().seek(offset);
+        channel().readFully(bytes);
+        return Bytes.wrap(bytes);
+    }
+
+    /** An interrupt would close a {@code FileChannel}, and does not close this. */
+    private RandomAccessFile channel() throws IOException {
+        if (open.isEmpty()) {
+            open = Optional.of(new RandomAccessFile(file.orElseThrow().toFile(), "rw"));
+        }
+        return open.get();
+    }
+}

@@ -1,0 +1,2 @@
+/** Deployments of an edited application without a new version. API: internal. */
+package io.quorate.tests.deploys;
