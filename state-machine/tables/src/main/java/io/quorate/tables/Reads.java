@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.UnreadyIndex;
 import io.quorate.tables.wire.RoutingKeys;
@@ -12,7 +13,9 @@ import java.util.function.Predicate;
 
 /**
  * The tables of one shard at one moment, as a handler sees them. It is valid only during the handler's call. It never shows rows that belong
- * to another shard, even while a split has not removed them yet.
+ * to another shard, even while a split has not removed them yet. A read that names the routing key of another shard throws a
+ * {@link Refusal}, except in a {@linkplain Schema.Builder#queryAll query on all shards}, which finds nothing there. A range that leaves the
+ * routing key open has the rows of this shard.
  *
  * <p>A read of an index that is not {@linkplain #isReady ready} throws a {@link Refusal}.
  */
@@ -24,7 +27,11 @@ public sealed class Reads permits Writes {
     /** True if nothing was ever written, so that the shard's version is unknown and each index is complete. */
     private final boolean blank;
 
-    Reads(Layout layout, StateView view, boolean blank) {
+    /** Empty for a query on all shards, which may ask for any key. */
+    private final Optional<KeyUse> keys;
+
+    Reads(Layout layout, StateView view, boolean blank, Optional<KeyUse> keys) {
+        this.keys = keys;
         this.layout = layout;
         this.view = view;
         this.blank = blank;
@@ -44,21 +51,31 @@ public sealed class Reads permits Writes {
                 : Optional.empty();
     }
 
-    boolean mayRead(Bytes routingKey) {
-        return view.owns(routingKey);
+    /** A request that goes to one shard must not take a row of another for a missing one. */
+    final boolean mayRead(Bytes routingKey) {
+        keys.ifPresent(use -> use.note(() -> routingKey, false));
+        boolean owned = view.owns(routingKey);
+        if (!owned && keys.isPresent()) {
+            throw new Refusal("the key " + CodecException.quote(routingKey.utf8()) + " belongs to another shard");
+        }
+        return owned;
+    }
+
+    private void noteRow(Range<?> range, Bytes key) {
+        keys.ifPresent(use -> use.note(() -> RoutingKeys.of(key, range.span.rowKeyOffset(key)), true));
     }
 
     /** Returns the first row of a range. */
     public <R extends Record> Optional<R> first(Range<R> range) {
         List<R> found = new ArrayList<>(1);
-        scan(range, row -> !found.add(row));
+        visit(range, true, row -> !found.add(row));
         return found.stream().findFirst();
     }
 
     /** Returns all rows of a range. They must fit the heap, so use {@link #page} for a range that can grow without limit. */
     public <R extends Record> List<R> list(Range<R> range) {
         List<R> rows = new ArrayList<>();
-        scan(range, rows::add);
+        visit(range, true, rows::add);
         return List.copyOf(rows);
     }
 
@@ -66,7 +83,10 @@ public sealed class Reads permits Writes {
     public long count(Range<?> range) {
         checkReadable(range);
         long[] count = {0};
-        range.span.scan(view, (key, value) -> ++count[0] > 0);
+        range.span.scan(view, (key, value) -> {
+            noteRow(range, key);
+            return ++count[0] > 0;
+        });
         return count[0];
     }
 
@@ -75,9 +95,17 @@ public sealed class Reads permits Writes {
      * that were in the range at its start, except that a scan of an index skips those that were deleted.
      */
     public <R extends Record> void scan(Range<R> range, Predicate<? super R> visitor) {
+        // A command may pick its own rows from a wide range. If it changes others, its writes are noted.
+        visit(range, !(this instanceof Writes), visitor);
+    }
+
+    private <R extends Record> void visit(Range<R> range, boolean notesRows, Predicate<? super R> visitor) {
         checkReadable(range);
         StoredTable<R> stored = layout.table(range.table);
         range.span.scan(view, (key, value) -> {
+            if (notesRows) {
+                noteRow(range, key);
+            }
             Optional<Bytes> row = load(range, key, value);
             return row.isEmpty() || visitor.test(stored.decode(row.get()));
         });
@@ -97,6 +125,7 @@ public sealed class Reads permits Writes {
         RawPage raw = span.page(view, limit, (key, value) -> load(range, key, value)
                 .orElseThrow(
                         () -> new IllegalStateException("an entry of " + range.index.orElseThrow() + " has no row")));
+        raw.rows().forEach(row -> noteRow(range, StoreKeys.join(span.prefix(), row.key())));
         return Page.of(
                 raw.rows().stream().map(row -> stored.decode(row.row())).toList(),
                 raw.rows().stream()
@@ -121,6 +150,11 @@ public sealed class Reads permits Writes {
     }
 
     void checkReadable(Range<?> range) {
+        range.routingKey().ifPresent(this::mayRead);
+        checkReady(range);
+    }
+
+    final void checkReady(Range<?> range) {
         range.index.flatMap(this::obstacle).ifPresent(reason -> {
             throw new Refusal(range.index.get() + " is not ready: " + reason);
         });

@@ -1,11 +1,12 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.Codec;
+import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.statemachine.route.Router;
+import io.quorate.statemachine.route.ShardSet;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
@@ -15,16 +16,16 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The shards that a client reaches. */
 interface Shards {
     ShardClient at(Supplier<List<Bytes>> routingKeys);
 
-    /** Returns equal values for keys that are probably in the same shard. */
-    Optional<ShardId> likelyShardOf(Bytes routingKey);
+    /** Reads each shard through a handle that stays with it, and waits for the answers. */
+    <T> Map<ShardId, T> readAll(Function<ShardClient, CompletableFuture<T>> read);
 
     CompletableFuture<Collection<QueryResult>> queryAll(
             Bytes query, ReadConsistency consistency, ReadPreference preference);
@@ -51,8 +52,8 @@ interface Shards {
         }
 
         @Override
-        public Optional<ShardId> likelyShardOf(Bytes routingKey) {
-            return Optional.empty();
+        public <T> Map<ShardId, T> readAll(Function<ShardClient, CompletableFuture<T>> read) {
+            return Map.of(shard.id(), ClientWorkers.awaitQuery(read.apply(shard)));
         }
 
         @Override
@@ -69,7 +70,7 @@ interface Shards {
     }
 
     /** The shards of a route. */
-    record Routed(Router router) implements Shards {
+    record Routed(ShardSet router) implements Shards {
         public Routed {
             Objects.requireNonNull(router, "router");
         }
@@ -80,8 +81,8 @@ interface Shards {
         }
 
         @Override
-        public Optional<ShardId> likelyShardOf(Bytes routingKey) {
-            return router.shardOf(routingKey);
+        public <T> Map<ShardId, T> readAll(Function<ShardClient, CompletableFuture<T>> read) {
+            return ClientWorkers.awaitQuery(router.readAll(read));
         }
 
         @Override
@@ -97,7 +98,7 @@ interface Shards {
         }
 
         private Duration timeout() {
-            return router.at(Bytes.EMPTY).defaultTimeout();
+            return router.atAll(List.of(Bytes.EMPTY)).defaultTimeout();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -37,11 +39,12 @@ import java.util.function.Supplier;
  * <p>It also answers the requests of relays and of {@code quorate tables}. An application cannot see its caller, so any reader of the shard
  * can list all its rows, and any writer can delete pending events.
  */
-public class TableApplication implements Application {
+public class TableApplication implements Application, Inspectable {
     private static final Bytes ACKNOWLEDGE =
             new TupleWriter().raw(Reserved.MARK).string("Acknowledge").toBytes();
 
     private final Schema schema;
+    private volatile Optional<Consumer<String>> unnamedKeys = Optional.empty();
 
     public TableApplication(Schema schema) {
         this.schema = Objects.requireNonNull(schema, "schema");
@@ -118,7 +121,7 @@ public class TableApplication implements Application {
     }
 
     /** Decodes a command without running it. */
-    private static Supplier<Bytes> prepare(Layout layout, LogEntry entry, StateTransaction transaction) {
+    private Supplier<Bytes> prepare(Layout layout, LogEntry entry, StateTransaction transaction) {
         Bytes command = entry.payload();
         if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command);
@@ -129,7 +132,24 @@ public class TableApplication implements Application {
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
         Request<?> request = handler.decode(in);
-        return () -> handler.run(request, new Writes(layout, entry, transaction));
+        return () -> handler.run(request, new Writes(layout, entry, transaction, keyUse(handler, command, request)));
+    }
+
+    /** Serves the test kit. API: internal. */
+    @Override
+    public final void reportUnnamedKeysTo(Consumer<String> listener) {
+        unnamedKeys = Optional.of(listener);
+    }
+
+    private KeyUse keyUse(Handler<?, ?> handler, Bytes encoded, Request<?> request) {
+        try {
+            return unnamedKeys
+                    .map(listener -> KeyUse.reporting(
+                            handler.name(), schema.routingKeys(Handler.routingKeyOf(encoded), request), listener))
+                    .orElse(KeyUse.IGNORED);
+        } catch (RuntimeException unnamed) { // A node applies a command whose keys cannot be named, so a test must too.
+            return KeyUse.IGNORED;
+        }
     }
 
     @Override
@@ -147,8 +167,12 @@ public class TableApplication implements Application {
         TupleReader in = new TupleReader(query);
         String name = requestName(in);
         Request<?> request = schema.newest().query(name).decode(in);
+        Handler<?, ?> handler = layout.query(name);
+        Optional<KeyUse> keys = handler.kind() == Handler.Kind.QUERY_ALL
+                ? Optional.empty()
+                : Optional.of(keyUse(handler, query, request));
         try {
-            return QueryAnswers.of(layout.query(name).run(request, new Reads(layout, view, stored.isEmpty())));
+            return QueryAnswers.of(handler.run(request, new Reads(layout, view, stored.isEmpty(), keys)));
         } catch (Refusal refusal) {
             return QueryAnswers.of(refusal);
         }

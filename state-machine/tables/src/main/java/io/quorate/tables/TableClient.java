@@ -7,6 +7,8 @@ import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.Router;
+import io.quorate.statemachine.route.ShardSet;
+import io.quorate.tables.Delivery.Receiver;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -48,6 +50,11 @@ public final class TableClient {
 
     /** Sends each request to the shard of its routing key, and follows splits. */
     public static TableClient of(Schema schema, Router route) {
+        return new TableClient(schema, new Shards.Routed(route), ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
+    }
+
+    /** Does the same in a unit test, as in {@code TableClient.of(SCHEMA, driver.route())} for a {@code ShardDriver}. */
+    public static TableClient of(Schema schema, ShardSet route) {
         return new TableClient(schema, new Shards.Routed(route), ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY);
     }
 
@@ -124,13 +131,21 @@ public final class TableClient {
 
     /**
      * Passes each pending event to the receiver, on this thread, and deletes those for which it returns. If it throws, the later events of
-     * that routing key stay pending too, and those of the other keys are still delivered.
+     * that routing key stay pending too, and those of the other keys are still delivered. The keys take turns, of up to 256 events.
      *
      * @return the number of events that the receiver has accepted
      * @throws RuntimeException the receiver's first exception, at the end; or what {@link #call(Request)} throws
      */
     public <E extends Record> long deliver(Outbox<E> outbox, Consumer<? super Event<E>> receiver) {
-        return new Relay<>(schema, shards, outbox, receiver).deliver();
+        return new Delivery<>(schema, shards, outbox, Receiver.ofEach(receiver)).deliverAll();
+    }
+
+    /**
+     * Does what {@link #deliver} does with batches of up to 256 events, so that a receiver can store or forward many at once. A batch has the
+     * events of each of its keys in order. If the receiver throws, it gets the batch again key by key, and only the keys that fail stay pending.
+     */
+    public <E extends Record> long deliverBatches(Outbox<E> outbox, Consumer<? super List<Event<E>>> receiver) {
+        return new Delivery<>(schema, shards, outbox, new Receiver<E>(receiver, true)).deliverAll();
     }
 
     /**
@@ -142,7 +157,13 @@ public final class TableClient {
      */
     public <E extends Record> Closeable relay(
             Outbox<E> outbox, Consumer<? super Event<E>> receiver, ScheduledExecutorService scheduler) {
-        return new Relay<>(schema, shards, outbox, receiver).start(scheduler)::stop;
+        return Relay.start(new Delivery<>(schema, shards, outbox, Receiver.ofEach(receiver)), scheduler)::stop;
+    }
+
+    /** Does what {@link #relay} does with the batches of {@link #deliverBatches}. */
+    public <E extends Record> Closeable relayBatches(
+            Outbox<E> outbox, Consumer<? super List<Event<E>>> receiver, ScheduledExecutorService scheduler) {
+        return Relay.start(new Delivery<>(schema, shards, outbox, new Receiver<E>(receiver, true)), scheduler)::stop;
     }
 
     /**
@@ -154,13 +175,24 @@ public final class TableClient {
      */
     public <E extends Record> ShardListener relayOnLeader(
             Outbox<E> outbox, Consumer<? super Event<E>> receiver, ScheduledExecutorService scheduler) {
+        return onLeader(outbox, Receiver.ofEach(receiver), scheduler);
+    }
+
+    /** Does what {@link #relayOnLeader} does with the batches of {@link #deliverBatches}. */
+    public <E extends Record> ShardListener relayBatchesOnLeader(
+            Outbox<E> outbox, Consumer<? super List<Event<E>>> receiver, ScheduledExecutorService scheduler) {
+        return onLeader(outbox, new Receiver<E>(receiver, true), scheduler);
+    }
+
+    private <E extends Record> ShardListener onLeader(
+            Outbox<E> outbox, Receiver<E> receiver, ScheduledExecutorService scheduler) {
         schema.forClients().events(outbox); // Fails now, and not at each election, if the schema lacks the outbox.
         return new ShardListener() {
-            private Optional<Relay<E>> running = Optional.empty();
+            private Optional<Relay> running = Optional.empty();
 
             @Override
             public void leadershipGained(FencingToken token) {
-                running = Optional.of(new Relay<>(schema, shards, outbox, receiver).start(scheduler));
+                running = Optional.of(Relay.start(new Delivery<>(schema, shards, outbox, receiver), scheduler));
             }
 
             @Override

@@ -32,8 +32,8 @@ public final class Writes extends Reads {
     private RandomGenerator random;
     private int events;
 
-    Writes(Layout layout, LogEntry entry, StateTransaction transaction) {
-        super(layout, transaction, false);
+    Writes(Layout layout, LogEntry entry, StateTransaction transaction, KeyUse keys) {
+        super(layout, transaction, false, Optional.of(keys));
         this.entry = entry;
         this.transaction = transaction;
     }
@@ -147,15 +147,6 @@ public final class Writes extends Reads {
         return random;
     }
 
-    /** A command must not take a row of another shard for a missing one. */
-    @Override
-    boolean mayRead(Bytes routingKey) {
-        if (!transaction.owns(routingKey)) {
-            throw new Refusal("the key " + CodecException.quote(routingKey.utf8()) + " belongs to another shard");
-        }
-        return true;
-    }
-
     @Override
     void checkReadable(Range<?> range) {
         if (range.index.isPresent() && !layout.has(range.index.get())) {
@@ -164,7 +155,7 @@ public final class Writes extends Reads {
         }
         range.routingKey().ifPresent(this::mayRead);
         try {
-            super.checkReadable(range);
+            checkReady(range);
         } catch (Refusal unready) {
             // A client can try again, but a timer would be lost.
             transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);

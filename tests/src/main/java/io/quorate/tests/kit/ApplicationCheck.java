@@ -3,9 +3,12 @@ package io.quorate.tests.kit;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.store.StateStoreFactory;
 import java.nio.file.Path;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
@@ -38,6 +41,7 @@ public final class ApplicationCheck {
     private int onlyHistory = ALL;
     private int otherJvms = 1;
     private boolean alsoRejected;
+    private final Set<Finding> ignored = EnumSet.noneOf(Finding.class);
     private Supplier<? extends StateStoreFactory> stores = MemoryStateStores::new;
     private Path directory = Path.of("check");
 
@@ -83,6 +87,15 @@ public final class ApplicationCheck {
      */
     public ApplicationCheck alsoRejectedCommands() {
         alsoRejected = true;
+        return this;
+    }
+
+    /**
+     * Leaves out these findings, such as {@link Finding#KEY_NOT_NAMED} for an application that will always have one shard. The other rules
+     * are still checked, but a comparison or a history ends where such a finding keeps it from going on.
+     */
+    public ApplicationCheck without(Finding... findings) {
+        ignored.addAll(List.of(findings));
         return this;
     }
 
@@ -137,7 +150,7 @@ public final class ApplicationCheck {
      * Runs the check.
      *
      * @return what was done, if nothing was found
-     * @throws CheckFailedError at the first finding
+     * @throws CheckFailedError at the first finding, and for one that is left out if it ends every history
      */
     public CheckReport check() {
         if (otherJvms == 0) {
@@ -165,6 +178,7 @@ public final class ApplicationCheck {
                 commandsPerHistory,
                 onlyHistory == ALL ? OptionalInt.empty() : OptionalInt.of(onlyHistory),
                 otherJvms,
-                alsoRejected);
+                alsoRejected,
+                Set.copyOf(ignored));
     }
 }

@@ -5,6 +5,7 @@ import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.replica.ApplyFailedException;
 import io.quorate.statemachine.store.StateStoreException;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /** A rule was found broken, before it is known how to replay it. Not for users: they see {@link CheckFailedError}. */
@@ -54,6 +55,19 @@ final class BrokenRule extends RuntimeException {
             throw application instanceof StatefulApplication
                     ? new BrokenRule(Finding.SAVE_DIFFERS, e.getMessage(), e)
                     : e;
+        }
+    }
+
+    /** Runs a step that ends at its first finding. Returns that finding if it is one to leave out, and throws any other. */
+    static Optional<BrokenRule> tolerating(Set<Finding> ignored, Runnable step) {
+        try {
+            step.run();
+            return Optional.empty();
+        } catch (BrokenRule broken) {
+            if (!ignored.contains(broken.finding)) {
+                throw broken;
+            }
+            return Optional.of(broken);
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -28,7 +29,8 @@ final class CheckRun {
             int commandsPerHistory,
             OptionalInt onlyHistory,
             int otherJvms,
-            boolean alsoRejected) {}
+            boolean alsoRejected,
+            Set<Finding> ignored) {}
 
     private final Settings settings;
     private final Subject subject;
@@ -39,6 +41,7 @@ final class CheckRun {
     private Optional<HistoryWriter.Written> longest = Optional.empty();
     private HistoryWriter.Plan longestPlan;
     private long interruptions;
+    private Optional<String> unnamedKey = Optional.empty();
 
     /** The history that a finding belongs to, by its number and as it is being applied. */
     private OptionalInt number = OptionalInt.empty();
@@ -48,7 +51,9 @@ final class CheckRun {
     CheckRun(Settings settings, Optional<OtherJvms> jvms) {
         this.settings = settings;
         this.subject = settings.subject();
-        this.leaders = subject.checkingDeclarations();
+        this.leaders = subject.leaders(
+                !settings.ignored().contains(Finding.DECLARATION_MISSING),
+                problem -> unnamedKey = unnamedKey.or(() -> Optional.of(problem)));
         this.jvms = jvms;
         this.sample = subject.newInstance();
     }
@@ -64,35 +69,47 @@ final class CheckRun {
     }
 
     private void checkAll() {
-        Declarations.checkHooks(sample, sample);
+        part(() -> Declarations.checkHooks(sample, sample));
+        Optional<BrokenRule> ended = Optional.empty();
         Optional<UpgradeCheck> upgrade = settings.oldBuild().map(old -> new UpgradeCheck(old, subject));
         for (int i = 0; i < settings.histories(); i++) {
             if (settings.onlyHistory().orElse(i) == i) {
                 number = OptionalInt.of(i);
-                try {
-                    checkHere(i, upgrade);
-                } catch (HistoryCheck.Unrepeatable e) {
-                    throw jvms.flatMap(others -> new Diagnosis(others, sample.getClass(), running)
-                                    .explain(e.broken().finding()))
-                            .orElseGet(() -> Suspects.blame(e.broken(), sample.getClass()));
-                }
+                int history = i;
+                ended = part(() -> checkHere(history, upgrade));
             }
         }
         if (longest.isEmpty()) {
+            if (ended.isPresent()) {
+                throw ended.get(); // A check that has compared nothing must not pass.
+            }
             return;
         }
-        jvms.ifPresent(this::checkIn);
+        jvms.ifPresent(others -> part(() -> checkIn(others)));
         if (jvms.isEmpty() && Suspects.readsClock(sample.getClass())) {
-            new RealClockCheck(subject, longestPlan, settings.seed()).run();
+            part(() -> new RealClockCheck(subject, longestPlan, settings.seed()).run());
         }
         for (int more = 1; more < settings.otherJvms(); more++) {
             try (OtherJvms others = new OtherJvms()) {
-                checkIn(others);
+                part(() -> checkIn(others));
             }
         }
         if (settings.queries().isPresent()) {
-            QueryRace.run(subject, longest.get());
+            part(() -> QueryRace.run(subject, longest.get()));
         }
+    }
+
+    /** Runs a part of the check, and returns the finding at which it ended if that is left out. */
+    private Optional<BrokenRule> part(Runnable check) {
+        return BrokenRule.tolerating(settings.ignored(), () -> {
+            try {
+                check.run();
+            } catch (HistoryCheck.Unrepeatable e) {
+                throw jvms.flatMap(others -> new Diagnosis(others, sample.getClass(), running)
+                                .explain(e.broken().finding()))
+                        .orElseGet(() -> Suspects.blame(e.broken(), sample.getClass()));
+            }
+        });
     }
 
     private void checkHere(int history, Optional<UpgradeCheck> upgrade) {
@@ -100,15 +117,20 @@ final class CheckRun {
         HistoryWriter.Plan plan = plan(history, random.split());
         HistoryWriter.Written written = HistoryWriter.write(leaders, plan, random.split());
         running = written.history();
+        if (unnamedKey.isPresent() && !settings.ignored().contains(Finding.KEY_NOT_NAMED)) {
+            throw new BrokenRule(
+                    Finding.KEY_NOT_NAMED,
+                    unnamedKey.get() + ". If there will always be one shard, add .without(Finding.KEY_NOT_NAMED)");
+        }
         if (jvms.isEmpty()) { // Only the real clock can then show a replica another time than it showed the leader.
             RealClockCheck.letPass(Duration.ofMillis(2));
         }
-        interruptions += new HistoryCheck(subject, written).run(random.split());
+        part(() -> interruptions += new HistoryCheck(subject, written).run(random.split()));
         if (upgrade.isPresent()) {
-            interruptions += upgrade.get().run(plan, random.split(), other -> running = other);
+            part(() -> interruptions += upgrade.get().run(plan, random.split(), other -> running = other));
         }
         if (!plan.splits()) {
-            new SplitCheck(subject, written).run(random.split());
+            part(() -> new SplitCheck(subject, written, settings.ignored()).run(random.split()));
         }
         agreed.add(new Agreed(history, written.history(), written.transcript().fingerprint()));
         longest = Optional.of(written);

@@ -6,6 +6,7 @@ import io.quorate.statemachine.replica.ReplicaStateMachine;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredOwnedKeys;
+import io.quorate.statemachine.replica.StoredRepeats;
 import io.quorate.statemachine.replica.StoredTimers;
 import io.quorate.statemachine.replica.StoredWallClock;
 import io.quorate.statemachine.shard.apply.RequestFailures;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.Consumer;
 
 /**
  * Does for one {@link DrivenReplica} what a leader does: it checks commands, keeps the time and the log, and makes the records of timers,
@@ -50,6 +52,7 @@ final class DrivenLeader implements AutoCloseable {
             KeysCommand.of(KeysCommand.Operation.CONTINUE).record();
 
     private static final ClusterId CLUSTER = new ClusterId(new UUID(0x71756f72L, 1));
+    private static final int TIMERS_PER_BATCH = 1024;
     private static final int PART_BYTES = 1 << 20;
     private static final int MOST_MIGRATION_STEPS = 100_000;
 
@@ -101,6 +104,47 @@ final class DrivenLeader implements AutoCloseable {
         } catch (IllegalArgumentException bad) {
             return Optional.of(RequestFailures.rejection(bad));
         }
+    }
+
+    /** Returns the answer to a client's command that is not logged. A repeat passes, so that it gets its first result. */
+    Optional<Rejected> rejection(LogRecord record) {
+        Optional<Rejected> objection;
+        try {
+            objection = objection(replica, record.payload());
+        } catch (Exception | Error bug) {
+            objection = Optional.of(RequestFailures.rejection(bug));
+        }
+        return objection.filter(
+                any -> StoredRepeats.among(List.of(record), replica.store()).isEmpty());
+    }
+
+    /** Commits a client's command, and returns its outcome with its revision. */
+    AppendOutcome append(LogRecord record) {
+        AppendOutcome outcome = commit(List.of(record)).get(0);
+        return outcome instanceof Committed done
+                ? new Committed(
+                        done.lsn(),
+                        done.result(),
+                        done.missing(),
+                        replica.machine().numbering().revisionOf(done.lsn()))
+                : outcome;
+    }
+
+    /** Fires timers until none is due. Returns false if that takes more than so many batches. */
+    boolean fireDueTimers(int mostBatches, Consumer<FiredTimer> fired) {
+        for (int round = 0; round < mostBatches; round++) {
+            List<LogRecord> due = dueTimers(TIMERS_PER_BATCH);
+            if (due.isEmpty()) {
+                return true;
+            }
+            List<AppendOutcome> outcomes = commit(due);
+            for (int i = 0; i < due.size(); i++) {
+                if (due.get(i).kind() == EntryKind.USER && outcomes.get(i) instanceof Committed done) {
+                    fired.accept(new FiredTimer(nowMillis, due.get(i).payload(), done.result()));
+                }
+            }
+        }
+        return false;
     }
 
     /** Logs the records as one batch, applies it, and returns their outcomes. */

@@ -63,5 +63,7 @@ public enum Finding {
     /** The application uses something that works only with a declaration, such as the wall clock without {@code usesWallClock}. */
     DECLARATION_MISSING,
     /** A migration threw, or did not end. */
-    MIGRATION_FAILED
+    MIGRATION_FAILED,
+    /** A handler of tables uses a routing key that its request does not name, so a split would have it refused or miss rows. */
+    KEY_NOT_NAMED
 }

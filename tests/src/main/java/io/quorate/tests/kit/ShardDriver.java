@@ -1,8 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.replica.StoredRepeats;
-import io.quorate.statemachine.shard.apply.RequestFailures;
+import io.quorate.statemachine.route.ShardSet;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
@@ -57,9 +56,8 @@ public final class ShardDriver implements AutoCloseable {
     /** Ends a trim that never finishes, and timers that set each other without letting time pass. */
     private static final int MOST_STEPS = 100_000;
 
-    private static final int TIMERS_PER_BATCH = 1024;
-
     private final DrivenLeader leader;
+    private final UnnamedKeys unnamedKeys;
     private final List<ShardDriver> halves = new ArrayList<>();
     private Supplier<? extends Application> build;
     private Optional<Throwable> halt = Optional.empty();
@@ -67,9 +65,11 @@ public final class ShardDriver implements AutoCloseable {
     private boolean defersTrims;
     private boolean closed;
 
-    private ShardDriver(Supplier<? extends Application> build, DrivenReplica replica) {
+    private ShardDriver(Supplier<? extends Application> build, DrivenReplica replica, UnnamedKeys unnamedKeys) {
         this.build = build;
         this.leader = new DrivenLeader(replica, START.toEpochMilli());
+        this.unnamedKeys = unnamedKeys;
+        unnamedKeys.watch(replica.namer());
     }
 
     /**
@@ -102,7 +102,8 @@ public final class ShardDriver implements AutoCloseable {
         checkVersion(first, first.oldestVersion(), applyVersion);
         DrivenReplica.Site site =
                 new DrivenReplica.Site(new ShardId(first.name()), stores, directory, UnaryOperator.identity());
-        ShardDriver driver = new ShardDriver(build, new DrivenReplica(site, first, applyVersion, false));
+        ShardDriver driver =
+                new ShardDriver(build, new DrivenReplica(site, first, applyVersion, false), new UnnamedKeys());
         try {
             driver.leader.finishMigration();
             return driver;
@@ -136,28 +137,9 @@ public final class ShardDriver implements AutoCloseable {
 
     private AppendOutcome append(LogRecord record) {
         checkServing();
-        Optional<Rejected> objection = objection(record.payload());
-        if (objection.isPresent()
-                && StoredRepeats.among(List.of(record), leader.replica().store())
-                        .isEmpty()) {
-            return objection.get();
-        }
-        AppendOutcome outcome = halting(() -> leader.commit(List.of(record)).get(0));
-        return outcome instanceof Committed done
-                ? new Committed(
-                        done.lsn(),
-                        done.result(),
-                        done.missing(),
-                        leader.replica().machine().numbering().revisionOf(done.lsn()))
-                : outcome;
-    }
-
-    private Optional<Rejected> objection(Bytes command) {
-        try {
-            return DrivenLeader.objection(leader.replica(), command);
-        } catch (Exception | Error bug) {
-            return Optional.of(RequestFailures.rejection(bug));
-        }
+        return leader.rejection(record)
+                .map(AppendOutcome.class::cast)
+                .orElseGet(() -> halting(() -> leader.append(record)));
     }
 
     /**
@@ -202,8 +184,25 @@ public final class ShardDriver implements AutoCloseable {
         return Collections.unmodifiableMap(answers);
     }
 
-    private Stream<ShardDriver> serving() {
+    /** Returns a route to this shard that follows its splits, as a {@code Router} does: {@code TableClient.of(SCHEMA, driver.route())}. */
+    public ShardSet route() {
+        return new DrivenRoute(this);
+    }
+
+    /**
+     * Describes the requests to an application of tables, in this shard or its halves, that have used a routing key which they do not name.
+     * They work in one shard, and a split would break them. The first is also logged, and up to 100 are kept.
+     */
+    public List<String> unnamedKeys() {
+        return unnamedKeys.all();
+    }
+
+    Stream<ShardDriver> serving() {
         return split ? halves.stream().flatMap(ShardDriver::serving) : Stream.of(this);
+    }
+
+    DrivenLeader leader() {
+        return leader;
     }
 
     /** Returns the cluster time, which the next entry gets as its timestamp. Only the methods that advance it change it. */
@@ -249,20 +248,10 @@ public final class ShardDriver implements AutoCloseable {
     }
 
     private void fireDueTimers(List<FiredTimer> fired) {
-        for (int round = 0; round < MOST_STEPS; round++) {
-            List<LogRecord> due = leader.dueTimers(TIMERS_PER_BATCH);
-            if (due.isEmpty()) {
-                return;
-            }
-            List<AppendOutcome> outcomes = halting(() -> leader.commit(due));
-            for (int i = 0; i < due.size(); i++) {
-                if (due.get(i).kind() == EntryKind.USER && outcomes.get(i) instanceof Committed done) {
-                    fired.add(new FiredTimer(leader.nowMillis(), due.get(i).payload(), done.result()));
-                }
-            }
+        if (!halting(() -> leader.fireDueTimers(MOST_STEPS, fired::add))) {
+            throw new IllegalStateException("timers are still due at " + now() + " after " + MOST_STEPS
+                    + " rounds; a timer that sets itself again needs a later due time");
         }
-        throw new IllegalStateException("timers are still due at " + now() + " after " + MOST_STEPS
-                + " rounds; a timer that sets itself again needs a later due time");
     }
 
     /** Returns the pending timers in the order in which they are due. One whose command names a key of another shard never fires. */
@@ -309,7 +298,7 @@ public final class ShardDriver implements AutoCloseable {
     public void crash() {
         checkOpen();
         halt = Optional.empty();
-        run(() -> leader.recover(build.get()));
+        run(() -> leader.recover(unnamedKeys.watch(build.get())));
     }
 
     /** Returns the apply version that is in force. */
@@ -394,7 +383,9 @@ public final class ShardDriver implements AutoCloseable {
 
     private ShardDriver openHalf(ShardId name, Route division) {
         ShardDriver half = new ShardDriver(
-                build, new DrivenReplica(leader.replica().site().of(name), build.get(), applyVersion(), true));
+                build,
+                new DrivenReplica(leader.replica().site().of(name), build.get(), applyVersion(), true),
+                unnamedKeys);
         halves.add(half);
         leader.copyTo(half.leader);
         half.leader.commitOwn(half.leader.promotion(division));

@@ -52,7 +52,10 @@ final class SplitCheck {
     /** Names the keys of commands, so that no replica's instance gets calls that its leader did not get. */
     private final Application namer;
 
-    SplitCheck(Subject subject, HistoryWriter.Written written) {
+    private final Set<Finding> ignored;
+
+    SplitCheck(Subject subject, HistoryWriter.Written written, Set<Finding> ignored) {
+        this.ignored = ignored;
         this.subject = subject;
         this.written = written;
         this.namer = subject.newInstance();
@@ -77,7 +80,7 @@ final class SplitCheck {
         written.transcript().steps().stream()
                 .flatMap(step -> step.timers().values().stream())
                 .distinct()
-                .forEach(this::checkRoutingKey);
+                .forEach(timer -> rule(() -> checkRoutingKey(timer)));
         int batch = written.transcript().fullestStep();
         Observation whole = written.transcript().steps().get(batch);
         boolean hidesRows = namer instanceof StatefulApplication;
@@ -92,11 +95,15 @@ final class SplitCheck {
         half(batch, new HashRing(arcs)).ifPresent(first -> {
             Half second = half(batch, new HashRing(others)).orElseThrow();
             if (!hidesRows) {
-                checkNothingLost(whole, first.trimmed(), second.trimmed());
-                checkSweepers(batch, whole, first, second);
+                rule(() -> checkNothingLost(whole, first.trimmed(), second.trimmed()));
+                rule(() -> checkSweepers(batch, whole, first, second));
             }
             checkSeenOnce(first, second);
         });
+    }
+
+    private void rule(Runnable check) {
+        BrokenRule.tolerating(ignored, check);
     }
 
     private void checkRoutingKey(PendingTimer timer) {
@@ -141,7 +148,7 @@ final class SplitCheck {
                     .ifPresent(after -> changed.put(
                             query, describe(answer) + " before its trim and " + describe(after) + " after it")));
             if (!replica.hasOwnState()) {
-                checkWritesStay(leader, route);
+                rule(() -> checkWritesStay(leader, route));
             }
             return Optional.of(new Half(replica.machine().ownedKeys()::owns, trimmed, changed));
         }

@@ -1,9 +1,11 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
 import java.nio.file.Path;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -29,10 +31,14 @@ final class Subject {
     }
 
     /** Returns the subject for the leaders of the build under test. Call this once, because its directories are numbered separately. */
-    Subject checkingDeclarations() {
-        return new Subject(
-                application, stores, directory.resolve("leaders"), instance -> new GuardedApplication(instance)
-                        .checkingDeclarations());
+    Subject leaders(boolean checksDeclarations, Consumer<String> unnamedKeys) {
+        return new Subject(application, stores, directory.resolve("leaders"), instance -> {
+            if (instance instanceof Inspectable inspectable) {
+                inspectable.reportUnnamedKeysTo(unnamedKeys);
+            }
+            GuardedApplication guarded = new GuardedApplication(instance);
+            return checksDeclarations ? guarded.checkingDeclarations() : guarded;
+        });
     }
 
     Application newInstance() {

@@ -5,24 +5,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard.NoResultException;
+import io.quorate.statemachine.route.ShardSet;
 import io.quorate.tables.Event;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.TableClient;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Library.Announce;
 import io.quorate.tests.tables.Library.Notice;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome.Indeterminate;
 import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.RejectReason;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -96,6 +105,88 @@ class OutboxTest {
                 .isInstanceOf(checked ? UndeclaredThrowableException.class : NoClassDefFoundError.class)
                 .hasStackTraceContaining(failure.getMessage());
         assertThat(deliver(library)).extracting(Event::key).containsExactly("b");
+    }
+
+    @Test
+    void aKeyThatNeverRunsOutOfEventsLeavesTheOthersTheirTurn() {
+        library.call(new Announce("z", List.of("old")));
+        library.call(new Announce("m", numbers(0, 600)));
+        List<String> keys = new ArrayList<>();
+
+        library.deliver(NOTICES, event -> {
+            keys.add(event.key());
+            if (keys.size() % 100 == 0 && keys.size() <= 1000) {
+                library.call(new Announce("m", numbers(0, 100)));
+            } else if (keys.size() == 1) {
+                library.call(new Announce("a", List.of("before the cursor")));
+            }
+        });
+
+        assertThat(keys).hasSize(1602);
+        assertThat(keys.subList(256, 258)).containsExactly("z", "a");
+    }
+
+    @Test
+    void anEventIsDeletedInTheShardThatHasItEvenIfTheRouteSendsItsKeyElsewhere() {
+        try (ShardDriver other = ShardDriver.of(Library::new, 1)) {
+            library.call(new Announce("z", List.of("stray")));
+            Library.client(other).call(new Announce("z", List.of("same id")));
+            TableClient route = TableClient.of(Library.SCHEMA, new ShardSet() {
+                @Override
+                public ShardClient atAll(Collection<Bytes> keys) {
+                    return other.route().atAll(keys);
+                }
+
+                @Override
+                public <T> CompletableFuture<Map<ShardId, T>> readAll(
+                        Function<ShardClient, CompletableFuture<T>> read) {
+                    return shard.route().readAll(read);
+                }
+            });
+
+            assertThat(deliver(route)).hasSize(1);
+            assertThat(deliver(route)).isEmpty();
+            assertThat(deliver(Library.client(other))).hasSize(1);
+        }
+    }
+
+    @Test
+    void aDeliveryFollowsASplitThatComesBeforeItsDeletion() {
+        library.call(new Announce("a", List.of("one")));
+        library.call(new Announce("z", List.of("two")));
+        TableClient route = TableClient.of(Library.SCHEMA, shard.route());
+        List<String> texts = new ArrayList<>();
+
+        route.deliver(NOTICES, event -> {
+            if (texts.isEmpty()) {
+                shard.splitAt("m");
+            }
+            texts.add(event.value().text());
+        });
+
+        assertThat(texts).containsExactly("one", "two", "one", "two");
+        assertThat(deliver(route)).isEmpty();
+    }
+
+    @Test
+    void aBatchHasManyKeysAndOneThatFailsHoldsBackOnlyTheKeyAtFault() {
+        List.of("a", "b", "c").forEach(key -> library.call(new Announce(key, numbers(0, 2))));
+        List<String> offers = new ArrayList<>();
+
+        assertThatThrownBy(() -> library.deliverBatches(NOTICES, batch -> {
+                    offers.add(batch.stream().map(Event::key).collect(Collectors.joining()));
+                    if (offers.get(offers.size() - 1).contains("b")) {
+                        throw new IllegalStateException("b is bad");
+                    }
+                }))
+                .hasMessage("b is bad");
+        assertThat(offers).containsExactly("aabbcc", "aa", "bb", "cc");
+
+        library.call(new Announce("c", numbers(0, 300)));
+        List<Integer> sizes = new ArrayList<>();
+        assertThat(library.deliverBatches(NOTICES, batch -> sizes.add(batch.size())))
+                .isEqualTo(302);
+        assertThat(sizes).containsExactly(256, 46);
     }
 
     @SuppressWarnings("unchecked")

@@ -33,7 +33,8 @@ public final class ShardsSplitCommand extends HandOverCommand {
             names = "--at",
             paramLabel = "KEY",
             converter = Converters.Text.class,
-            description = "The second half's first key, as text or 0x00ff. Default: none, for a hash route.")
+            description =
+                    "The second half's first key, as text or 0x00ff. Numbers are compared as text. Default: none, for a hash route.")
     private String boundary;
 
     @Option(
@@ -47,6 +48,10 @@ public final class ShardsSplitCommand extends HandOverCommand {
     public void run() {
         if (!halves.isEmpty() && (halves.size() != 2 || halves.get(0).equals(halves.get(1)))) {
             throw new CommandFailure(ExitCode.USAGE, "--into needs two different names, not " + halves);
+        }
+        if (boundary != null && boundary.matches("-?[0-9]+")) {
+            output().progress(
+                            "keys are compared as text, even numbers, so 10 and 100 come before 2; to spread them evenly, use a hash route");
         }
         confirm("shard " + shard() + " takes no more writes, and only clients that use a route find its halves;"
                 + " roles on this shard alone do not cover them");

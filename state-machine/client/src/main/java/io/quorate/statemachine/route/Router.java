@@ -26,7 +26,7 @@ import java.util.function.Function;
  * <p>Looks at the route every 15 seconds, and at once where a shard refuses what it is sent. So reads that take what a single replica has
  * (EVENTUAL, SESSION) may go by a route as old as that. Where the cluster's metadata cannot be read the route that is known stays in use.
  */
-public final class Router {
+public final class Router implements ShardSet {
     private final QuorateClient client;
     private final String name;
     private final RouteWatch watch;
@@ -78,6 +78,7 @@ public final class Router {
      *
      * @throws IllegalArgumentException if there are no keys
      */
+    @Override
     public ShardClient atAll(Collection<Bytes> keys) {
         if (keys.isEmpty()) {
             throw new IllegalArgumentException("route '" + name + "' needs at least one key to find a shard");
@@ -115,6 +116,7 @@ public final class Router {
      * @param timeout for all attempts together; from 1 ms to 24 days
      * @return the answers in the order of the route. If any shard fails, this fails as {@link ShardClient#query} does
      */
+    @Override
     public CompletableFuture<Map<ShardId, QueryResult>> queryAll(
             Bytes query, ReadPreference preference, Duration timeout) {
         return querying(query, preference, timeout).handOut();
@@ -129,6 +131,7 @@ public final class Router {
      * Does what {@link #queryAll(Bytes, ReadPreference, Duration)} does, and waits for the answers. It throws what {@link
      * ShardClient#queryAndWait(Bytes)} throws.
      */
+    @Override
     public Map<ShardId, QueryResult> queryAllAndWait(Bytes query, ReadPreference preference, Duration timeout) {
         client.requireMayWait();
         return ClientWorkers.awaitQuery(querying(query, preference, timeout).begin());
@@ -140,6 +143,7 @@ public final class Router {
      * @param read is called for each shard, and again after a split, on any thread. It must neither block nor write. Its reads must be
      *     linearizable, because a split shard and a lagging replica of a half answer weaker ones with all of the old keys
      */
+    @Override
     public <T> CompletableFuture<Map<ShardId, T>> readAll(Function<ShardClient, CompletableFuture<T>> read) {
         Objects.requireNonNull(read, "read");
         long deadlineNanos = System.nanoTime() + defaultTimeout().toNanos();

@@ -1,0 +1,102 @@
+package io.quorate.tests.kit;
+
+import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.route.ShardSet;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.ReadUnavailableException;
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.WriteConcern;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/** Reaches the shards that came from a {@link ShardDriver}, as a router does. Each call has taken effect when it returns. */
+record DrivenRoute(ShardDriver root) implements ShardSet {
+    /** The shard of the first key gets the request, and rejects it if the application names keys that it lacks. */
+    @Override
+    public ShardClient atAll(Collection<Bytes> keys) {
+        if (keys.isEmpty()) {
+            throw new IllegalArgumentException("a route needs at least one key to find a shard");
+        }
+        Bytes first = List.copyOf(keys).get(0);
+        return new Handle(() -> ownerOf(first), Optional.empty());
+    }
+
+    /** If no shard owns the key, as after a trim, the first one refuses it. */
+    private ShardDriver ownerOf(Bytes key) {
+        return root.serving()
+                .filter(shard -> shard.leader().replica().machine().ownedKeys().owns(key))
+                .findFirst()
+                .or(() -> root.serving().findFirst())
+                .orElseThrow();
+    }
+
+    @Override
+    public <T> CompletableFuture<Map<ShardId, T>> readAll(Function<ShardClient, CompletableFuture<T>> read) {
+        Map<ShardId, CompletableFuture<T>> answers = new LinkedHashMap<>();
+        root.serving()
+                .forEach(shard -> answers.put(shard.shard(), read.apply(new Handle(() -> shard, Optional.empty()))));
+        return CompletableFuture.allOf(answers.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> {
+                    Map<ShardId, T> values = new LinkedHashMap<>();
+                    answers.forEach((shard, answer) -> values.put(shard, answer.join()));
+                    return values;
+                });
+    }
+
+    private record Handle(Supplier<ShardDriver> shard, Optional<IdempotencyKey> key) implements ShardClient {
+        @Override
+        public ShardId id() {
+            return shard.get().shard();
+        }
+
+        @Override
+        public Duration defaultTimeout() {
+            return Duration.ZERO;
+        }
+
+        @Override
+        public ShardClient idempotent(IdempotencyKey other) {
+            return new Handle(shard, Optional.of(other));
+        }
+
+        @Override
+        public CompletableFuture<AppendOutcome> append(Bytes command, WriteConcern concern, Duration timeout) {
+            ShardDriver driver = shard.get();
+            if (driver.serving().noneMatch(driver::equals)) {
+                return CompletableFuture.completedFuture(
+                        new AppendOutcome.Rejected(RejectReason.STANDBY, "shard " + id() + " was split"));
+            }
+            return CompletableFuture.completedFuture(
+                    key.isPresent() ? driver.append(command, key.get()) : driver.append(command));
+        }
+
+        @Override
+        public CompletableFuture<QueryResult> query(
+                Bytes query, ReadConsistency consistency, ReadPreference preference, Duration timeout) {
+            try {
+                Bytes value = shard.get().query(query);
+                ReplicaStateMachine machine = shard.get().leader().replica().machine();
+                Lsn applied = machine.position().lsn();
+                return CompletableFuture.completedFuture(
+                        new QueryResult(applied, value, machine.numbering().revisionOf(applied)));
+            } catch (ReadUnavailableException | IllegalArgumentException refused) {
+                return CompletableFuture.failedFuture(refused);
+            }
+        }
+    }
+}
