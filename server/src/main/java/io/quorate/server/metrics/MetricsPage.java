@@ -104,6 +104,7 @@ public final class MetricsPage {
     private List<MetricFamilySamples> collect() {
         List<MetricFamilySamples> all = new ArrayList<>(shards.collect());
         all.add(ShardCollector.engines(health.shards()));
+        all.addAll(TableMetrics.collect(health.shards()));
         usage.ifPresent(node -> all.addAll(node.collect(health.shards(), level)));
         all.addAll((level == MetricsLevel.LEAN ? lean() : full()).all());
         findings.get().map(MetricsPage::count).ifPresent(all::add);

@@ -1,7 +1,6 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.Codec;
-import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
@@ -11,7 +10,6 @@ import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.RejectReason;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
@@ -55,8 +53,6 @@ final class Delivery<E extends Record> {
             return new Receiver<>(events -> code.accept(events.get(0)), false);
         }
     }
-
-    private record Read(ShardClient shard, RawPage page) {}
 
     /** How far one shard has been read. */
     private static final class Sweep {
@@ -107,27 +103,25 @@ final class Delivery<E extends Record> {
     long round() {
         Map<ShardId, Bytes> cursors = new HashMap<>();
         sweeps.forEach((shard, sweep) -> sweep.after.ifPresent(after -> cursors.put(shard, after)));
-        Map<ShardId, Read> reads = shards.readAll(shard -> shard.query(
-                        new Reserved.ReadEvents(outbox.name(), Optional.ofNullable(cursors.get(shard.id()))).encode(),
-                        ReadConsistency.LINEARIZABLE,
-                        ReadPreference.PRIMARY)
-                .thenApply(answer -> new Read(shard, RawPage.CODEC.decode(answer.value()))));
+        Map<ShardId, Shards.Answer> reads = shards.queryEach(
+                shard -> new Reserved.ReadEvents(outbox.name(), Optional.ofNullable(cursors.get(shard))).encode());
         sweeps.keySet().retainAll(reads.keySet());
         long delivered = 0;
-        for (Map.Entry<ShardId, Read> read : reads.entrySet()) {
+        for (Map.Entry<ShardId, Shards.Answer> read : reads.entrySet()) {
             delivered += deliver(read.getValue(), sweeps.computeIfAbsent(read.getKey(), shard -> new Sweep()));
         }
         return delivered;
     }
 
-    private int deliver(Read read, Sweep sweep) {
+    private int deliver(Shards.Answer read, Sweep sweep) {
+        RawPage page = RawPage.CODEC.decode(read.value());
         Map<String, List<RawRow>> byKey = new LinkedHashMap<>();
-        read.page().rows().forEach(row -> byKey.computeIfAbsent(keyOf(row.key()), key -> new ArrayList<>())
+        page.rows().forEach(row -> byKey.computeIfAbsent(keyOf(row.key()), key -> new ArrayList<>())
                 .add(row));
         byKey.keySet().removeIf(failedKeys::contains);
         List<Bytes> accepted = offer(byKey).stream().map(RawRow::key).toList();
         boolean deleted = accepted.isEmpty() || delete(read.shard(), accepted, sweep);
-        Optional<Bytes> next = read.page().next();
+        Optional<Bytes> next = page.next();
         sweep.leftSome |= deleted && next.filter(accepted::contains).isPresent();
         sweep.after = next.map(
                 last -> TupleWriter.endOf(new TupleWriter().string(keyOf(last)).toBytes()));

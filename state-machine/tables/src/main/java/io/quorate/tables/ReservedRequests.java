@@ -21,13 +21,15 @@ final class ReservedRequests {
 
     private ReservedRequests() {}
 
-    static Bytes query(Layout layout, Reserved query, StateView view) {
+    static Bytes query(Layout layout, Reserved query, StateView view, EmitTimes times) {
         if (query instanceof Reserved.Describe) {
             return Description.CODEC.encode(new Description(
                     layout.catalog(),
                     layout.indexes().stream()
                             .flatMap(index -> IndexEntries.unready(view, index).stream())
                             .toList()));
+        } else if (query instanceof Reserved.CountEvents) {
+            return Reserved.Pending.CODEC.encode(new Reserved.Pending(Backlogs.of(layout, view, times)));
         } else if (query instanceof Reserved.ReadRows read) {
             Bytes prefix = layout.table(read.table()).table().prefix;
             Bytes start = StoreKeys.join(prefix, read.keyPrefix());

@@ -1,7 +1,6 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.Codec;
-import io.quorate.statemachine.client.ClientWorkers;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.client.TypedShard;
@@ -24,8 +23,11 @@ import java.util.function.Supplier;
 interface Shards {
     ShardClient at(Supplier<List<Bytes>> routingKeys);
 
-    /** Reads each shard through a handle that stays with it, and waits for the answers. */
-    <T> Map<ShardId, T> readAll(Function<ShardClient, CompletableFuture<T>> read);
+    /** An answer, and a handle that stays with the shard that has given it. */
+    record Answer(ShardClient shard, Bytes value) {}
+
+    /** Sends each shard a linearizable query of its own, and waits for the answers. The function may run on any thread. */
+    Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries);
 
     CompletableFuture<Collection<QueryResult>> queryAll(
             Bytes query, ReadConsistency consistency, ReadPreference preference);
@@ -52,8 +54,10 @@ interface Shards {
         }
 
         @Override
-        public <T> Map<ShardId, T> readAll(Function<ShardClient, CompletableFuture<T>> read) {
-            return Map.of(shard.id(), ClientWorkers.awaitQuery(read.apply(shard)));
+        public Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries) {
+            ShardId id = shard.id();
+            return Map.of(
+                    id, new Answer(shard, shard.queryAndWait(queries.apply(id)).value()));
         }
 
         @Override
@@ -81,8 +85,10 @@ interface Shards {
         }
 
         @Override
-        public <T> Map<ShardId, T> readAll(Function<ShardClient, CompletableFuture<T>> read) {
-            return ClientWorkers.awaitQuery(router.readAll(read));
+        public Map<ShardId, Answer> queryEach(Function<ShardId, Bytes> queries) {
+            return router.readAllAndWait(
+                    shard -> shard.query(queries.apply(shard.id()), ReadPreference.PRIMARY, shard.defaultTimeout())
+                            .thenApply(result -> new Answer(shard, result.value())));
         }
 
         @Override

@@ -44,6 +44,7 @@ public class TableApplication implements Application, Inspectable {
             new TupleWriter().raw(Reserved.MARK).string("Acknowledge").toBytes();
 
     private final Schema schema;
+    private final EmitTimes emitTimes = new EmitTimes();
     private volatile Optional<Consumer<String>> unnamedKeys = Optional.empty();
 
     public TableApplication(Schema schema) {
@@ -132,10 +133,22 @@ public class TableApplication implements Application, Inspectable {
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
         Request<?> request = handler.decode(in);
-        return () -> handler.run(request, new Writes(layout, entry, transaction, keyUse(handler, command, request)));
+        return () -> handler.run(
+                request, new Writes(layout, entry, transaction, keyUse(handler, command, request), emitTimes));
     }
 
-    /** Serves the test kit. API: internal. */
+    @Override
+    public final Report inspect(StateView view) {
+        Layout layout = StoredCatalog.read(schema, view).orElseGet(() -> schema.layout(schema.oldestVersion()));
+        return new Report(
+                Backlogs.of(layout, view, emitTimes),
+                layout.indexes().stream()
+                        .flatMap(index -> IndexEntries.unready(view, index).stream())
+                        .filter(index -> !index.duplicates().isEmpty())
+                        .map(Reserved.UnreadyIndex::name)
+                        .toList());
+    }
+
     @Override
     public final void reportUnnamedKeysTo(Consumer<String> listener) {
         unnamedKeys = Optional.of(listener);
@@ -159,7 +172,7 @@ public class TableApplication implements Application, Inspectable {
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
         if (query.startsWith(Reserved.MARK)) {
             try {
-                return ReservedRequests.query(layout, Reserved.decode(query), view);
+                return ReservedRequests.query(layout, Reserved.decode(query), view, emitTimes);
             } catch (Refusal refusal) {
                 throw new IllegalArgumentException(refusal.getMessage(), refusal);
             }

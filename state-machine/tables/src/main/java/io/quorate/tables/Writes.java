@@ -29,12 +29,14 @@ public final class Writes extends Reads {
 
     private final LogEntry entry;
     private final StateTransaction transaction;
+    private final EmitTimes emitTimes;
     private RandomGenerator random;
     private int events;
 
-    Writes(Layout layout, LogEntry entry, StateTransaction transaction, KeyUse keys) {
+    Writes(Layout layout, LogEntry entry, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
         super(layout, transaction, false, Optional.of(keys));
         this.entry = entry;
+        this.emitTimes = emitTimes;
         this.transaction = transaction;
     }
 
@@ -122,7 +124,9 @@ public final class Writes extends Reads {
         Bytes key = outbox.storeKey(value, revision(), events);
         ownedRoutingKey(key, outbox.prefix);
         transaction.put(key, value);
-        events++;
+        if (events++ == 0) {
+            emitTimes.note(revision(), transaction.wallClockMillis(entry));
+        }
     }
 
     /** Returns the leader's clock at this command, to within 50 ms. It is the same on every replica, and never goes back. */

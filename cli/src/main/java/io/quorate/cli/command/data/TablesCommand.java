@@ -12,6 +12,7 @@ import io.quorate.cli.command.support.OnCluster;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.route.Router;
+import io.quorate.tables.rows.OutboxSummary;
 import io.quorate.tables.rows.Rows;
 import io.quorate.tables.rows.TableShards;
 import io.quorate.tables.rows.TableSummary;
@@ -25,6 +26,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -104,15 +106,17 @@ public final class TablesCommand extends CommandGroup {
     /** Prints the catalog. */
     @Command(
             name = "list",
-            description = "Lists the tables with their keys, fields and indexes.",
+            description =
+                    "Lists the tables with their keys, fields and indexes, and the pending events of each outbox.",
             footer = "  quorate tables list shop")
     static final class ListTables extends OnTables {
         /** The result, as JSON. */
-        record Tables(int version, boolean imports, List<TableSummary> tables) {}
+        record Tables(int version, boolean imports, List<TableSummary> tables, List<OutboxSummary> outboxes) {}
 
         @Override
         ExitCode run(Rows rows) {
-            Tables all = new Tables(rows.catalog().version(), rows.catalog().imports(), rows.tables());
+            Tables all = new Tables(
+                    rows.catalog().version(), rows.catalog().imports(), rows.tables(), rows.outboxes(Instant.now()));
             List<String> lines = new ArrayList<>();
             lines.add("version " + all.version() + (all.imports() ? ", accepts imports" : ", accepts no imports"));
             for (TableSummary table : all.tables()) {
@@ -123,6 +127,13 @@ public final class TablesCommand extends CommandGroup {
                             + ": " + index.state()
                             + (index.duplicates().isEmpty() ? "" : ", with the duplicates " + index.duplicates()));
                 }
+            }
+            for (OutboxSummary outbox : all.outboxes()) {
+                lines.add("outbox " + outbox.name() + ": " + (outbox.more() ? "at least " : "")
+                        + Amount.of(outbox.pending(), "pending event", "pending events")
+                        + outbox.oldestAgeSeconds()
+                                .map(age -> ", the oldest for at least " + age + " s")
+                                .orElse(""));
             }
             output().print(all, String.join(System.lineSeparator(), lines));
             return ExitCode.OK;

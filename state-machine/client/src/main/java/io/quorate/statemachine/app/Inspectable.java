@@ -1,9 +1,29 @@
 package io.quorate.statemachine.app;
 
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What an application that knows the meaning of its rows, as one of tables does, tells the node and the test kit. API: internal. */
+/** What an {@link Application} that knows the meaning of its rows, as one of tables does, can tell its node and the test kit. */
 public interface Inspectable {
+    /**
+     * The pending events of one outbox.
+     *
+     * @param more true if the count has stopped at its limit
+     * @param oldestMillis a wall-clock time by which the oldest was emitted; empty if there is none, or if that is unknown
+     */
+    record Backlog(String outbox, long events, boolean more, Optional<Long> oldestMillis) {
+        public Optional<Long> ageSeconds(long nowMillis) {
+            return oldestMillis.map(millis -> Math.max(0, nowMillis - millis) / 1000);
+        }
+    }
+
+    /** What waits for an operator in a state: a backlog for each outbox, and the unique indexes that duplicates keep unready. */
+    record Report(List<Backlog> backlogs, List<String> blockedIndexes) {}
+
+    /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
+    Report inspect(StateView view);
+
     /**
      * From now on, describes each request that uses a routing key which it has not named, and would so be refused or misread after a split.
      * The listener runs on the request's thread, and no result depends on it.

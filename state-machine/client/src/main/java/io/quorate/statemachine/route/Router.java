@@ -150,6 +150,12 @@ public final class Router implements ShardSet {
         return new RouteRead<T>(this, 0, deadlineNanos, (shard, left) -> read.apply(client.shard(shard))).handOut();
     }
 
+    @Override
+    public <T> Map<ShardId, T> readAllAndWait(Function<ShardClient, CompletableFuture<T>> read) {
+        client.requireMayWait();
+        return ShardSet.super.readAllAndWait(read);
+    }
+
     private RouteRead<QueryResult> querying(Bytes query, ReadPreference preference, Duration timeout) {
         return new RouteRead<>(
                 this, query.length(), System.nanoTime() + timeout.toNanos(), (shard, left) -> ClientWorkers.direct(

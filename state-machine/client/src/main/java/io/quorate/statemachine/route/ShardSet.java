@@ -20,6 +20,11 @@ public interface ShardSet {
     /** Reads each shard, as {@link Router#readAll} does. */
     <T> CompletableFuture<Map<ShardId, T>> readAll(Function<ShardClient, CompletableFuture<T>> read);
 
+    /** Does the same, and waits for the answers. It throws what {@link ShardClient#queryAndWait(Bytes)} throws. */
+    default <T> Map<ShardId, T> readAllAndWait(Function<ShardClient, CompletableFuture<T>> read) {
+        return ClientWorkers.awaitQuery(readAll(read));
+    }
+
     /** Sends a query to each shard. */
     default CompletableFuture<Map<ShardId, QueryResult>> queryAll(
             Bytes query, ReadPreference preference, Duration timeout) {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.host;
 
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
@@ -140,6 +141,11 @@ public interface ShardShipping {
 
     /** Returns where the shard's migration stands if this replica is the ready leader of a primary. */
     default Optional<StoredMigration.Stage> migration() {
+        return Optional.empty();
+    }
+
+    /** Returns the application's report on its state if it makes one, and this replica is the ready leader of a primary. */
+    default Optional<Inspectable.Report> inspection() {
         return Optional.empty();
     }
 

@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -67,6 +68,26 @@ public final class Rows {
     public List<TableSummary> tables() {
         return catalog.tables().stream()
                 .map(table -> TableSummary.of(table, catalog, descriptions.values()))
+                .toList();
+    }
+
+    /** Asks the shards for their backlogs. It returns none while a leader runs release 0.7, which cannot count them. */
+    public List<OutboxSummary> outboxes(Instant now) {
+        Collection<Reserved.Pending> answers;
+        try {
+            answers = shards.queryAll(new Reserved.CountEvents().encode(), Reserved.Pending.CODEC::decode, Map.of())
+                    .values();
+        } catch (IllegalArgumentException unknownQuery) {
+            return List.of();
+        }
+        return catalog.outboxes().stream()
+                .map(outbox -> OutboxSummary.of(
+                        outbox.name(),
+                        answers.stream()
+                                .flatMap(answer -> answer.backlogs().stream())
+                                .filter(backlog -> backlog.outbox().equals(outbox.name()))
+                                .toList(),
+                        now))
                 .toList();
     }
 

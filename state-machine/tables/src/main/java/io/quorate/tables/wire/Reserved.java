@@ -1,5 +1,6 @@
 package io.quorate.tables.wire;
 
+import io.quorate.statemachine.app.Inspectable.Backlog;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
@@ -39,6 +40,14 @@ public sealed interface Reserved {
 
     /** A command that deletes the events with these keys. It is answered with no bytes. */
     record Acknowledge(String outbox, List<Bytes> keys) implements Reserved {}
+
+    /** A query, which is answered with {@link Pending}. Release 0.7 does not know it. */
+    record CountEvents() implements Reserved {}
+
+    /** The backlog of each outbox. */
+    record Pending(List<Backlog> backlogs) {
+        public static final Codec<Pending> CODEC = Codecs.NEWEST.of(Pending.class);
+    }
 
     /** The catalog at the shard's version, and the indexes that cannot be read yet. */
     record Description(Catalog catalog, List<UnreadyIndex> unready) {

@@ -304,6 +304,9 @@ final class DefaultActions {
                         .explained("Deploy a build that migrates at a higher apply version, and raise the version."));
             case MIGRATION_RUNNING ->
                 List.of(WAIT, inspect("If it does not end, check that the shard takes writes and has disk space."));
+            case INDEX_UNREADY ->
+                List.of(inspect("List the duplicates, and change or delete their rows.", "tables", "list", shard));
+            case EVENTS_PENDING -> List.of(inspect("Start a relay for the outbox, or read its log if one runs."));
             case SHARD_CREATING ->
                 List.of(
                         WAIT_FOR_NODES,

@@ -162,6 +162,7 @@ public final class NodeOperations implements AdminHandler {
                 unread.findings(node.host().map(ShardHost::all).orElse(List.of()), System.currentTimeMillis()));
         status().report(() -> TimeFindings.of(node));
         status().report(() -> MigrationFindings.of(node));
+        status().report(() -> TableFindings.of(node));
     }
 
     private void serveMetadata() {

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.standby;
 
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
@@ -406,6 +407,11 @@ public final class LogShipping implements ShardShipping {
     @Override
     public Optional<io.quorate.statemachine.replica.StoredMigration.Stage> migration() {
         return appends.isCurrent() && !standing().standby() ? Optional.of(state.migration()) : Optional.empty();
+    }
+
+    @Override
+    public Optional<Inspectable.Report> inspection() {
+        return migration().flatMap(leads -> state.reader().inspection());
     }
 
     @Override

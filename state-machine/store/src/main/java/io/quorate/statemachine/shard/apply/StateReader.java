@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.concurrent.SharedUse;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.replica.KvOwnership;
@@ -49,6 +50,7 @@ public final class StateReader {
     private final Supplier<StateStore> store;
     private final Supplier<Standing> standing;
     private final QuerySnapshots snapshots = new QuerySnapshots();
+    private final Optional<StateInspector> inspector;
     /** Why the state cannot be read although it is there. */
     private volatile Optional<String> unreadable = Optional.empty();
     /** True from before the store has a part of a primary's state until it has all. */
@@ -75,6 +77,9 @@ public final class StateReader {
         this.failures = new RequestFailures(shard);
         this.application = application;
         this.namesKeys = NamedKeys.areNamedBy(application);
+        this.inspector = application instanceof Inspectable inspectable
+                ? Optional.of(new StateInspector(inspectable, snapshots))
+                : Optional.empty();
         this.use = use;
         this.store = store;
         this.standing = standing;
@@ -264,6 +269,20 @@ public final class StateReader {
                     });
             archiveMark = Optional.of(mark);
             return mark.start;
+        } finally {
+            use.exit();
+        }
+    }
+
+    /** Returns the application's recent report on its state; empty if it makes none, or if the state cannot be read at once. */
+    public Optional<Inspectable.Report> inspection() {
+        if (inspector.isEmpty() || !use.tryEnter()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.ofNullable(store.get())
+                    .filter(open -> unreadable.isEmpty() && !copying)
+                    .flatMap(inspector.get()::report);
         } finally {
             use.exit();
         }

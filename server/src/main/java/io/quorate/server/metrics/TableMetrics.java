@@ -1,0 +1,38 @@
+package io.quorate.server.metrics;
+
+import io.prometheus.client.Collector.MetricFamilySamples;
+import io.prometheus.client.GaugeMetricFamily;
+import io.quorate.statemachine.app.Inspectable.Backlog;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.wal.log.Ordering;
+import java.util.Collection;
+import java.util.List;
+
+/** The backlogs and blocked indexes of the shards of tables that a node leads. */
+final class TableMetrics {
+    private TableMetrics() {}
+
+    static List<MetricFamilySamples> collect(Collection<HostedShard> shards) {
+        List<String> labels = List.of("outbox", "shard");
+        GaugeMetricFamily pending = new GaugeMetricFamily(
+                "quorate_outbox_pending_events", "Events that no relay has delivered, up to 100,000.", labels);
+        GaugeMetricFamily age = new GaugeMetricFamily(
+                "quorate_outbox_age_seconds", "A lower bound of the age of the oldest pending event.", labels);
+        GaugeMetricFamily blocked = new GaugeMetricFamily(
+                "quorate_indexes_blocked", "Unique indexes that duplicates keep unready.", List.of("shard"));
+        long nowMillis = System.currentTimeMillis();
+        shards.stream()
+                .filter(shard -> shard.ordering() == Ordering.TOTAL)
+                .forEach(shard -> shard.shipping().inspection().ifPresent(report -> {
+                    String name = shard.descriptor().shard().value();
+                    blocked.addMetric(List.of(name), report.blockedIndexes().size());
+                    for (Backlog backlog : report.backlogs()) {
+                        pending.addMetric(List.of(backlog.outbox(), name), backlog.events());
+                        age.addMetric(
+                                List.of(backlog.outbox(), name),
+                                backlog.ageSeconds(nowMillis).orElse(0L));
+                    }
+                }));
+        return List.of(pending, age, blocked);
+    }
+}

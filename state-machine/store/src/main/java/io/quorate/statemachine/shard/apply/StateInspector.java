@@ -1,0 +1,67 @@
+package io.quorate.statemachine.shard.apply;
+
+import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.Inspectable.Backlog;
+import io.quorate.statemachine.app.Inspectable.Report;
+import io.quorate.statemachine.store.Position;
+import io.quorate.statemachine.store.StateStore;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps an application's report on its state for the status and the metrics. It asks again only if the state has changed, so an idle store
+ * stays closed, and spends a bounded share of the time on that. Thread-safe; no caller waits for another.
+ */
+final class StateInspector {
+    private static final Logger log = LoggerFactory.getLogger(StateInspector.class);
+
+    /** A report is kept this many times as long as it took. */
+    private static final int REST_FACTOR = 50;
+
+    private record Seen(Position position, Report report, long keptUntilNanos) {}
+
+    private final Inspectable application;
+    private final QuerySnapshots snapshots;
+    private final AtomicBoolean busy = new AtomicBoolean();
+    private final long openedMillis = System.currentTimeMillis();
+    private volatile Optional<Seen> last = Optional.empty();
+
+    StateInspector(Inspectable application, QuerySnapshots snapshots) {
+        this.application = application;
+        this.snapshots = snapshots;
+    }
+
+    /** The caller has begun a use of the store. */
+    Optional<Report> report(StateStore store) {
+        boolean fresh = last.filter(seen ->
+                        seen.position().equals(store.position()) || System.nanoTime() - seen.keptUntilNanos() < 0)
+                .isPresent();
+        if (!fresh && busy.compareAndSet(false, true)) {
+            try (QuerySnapshots.Lease lease = snapshots.lease(store)) {
+                long began = System.nanoTime();
+                Report report = application.inspect(lease.view());
+                long ended = System.nanoTime();
+                last = Optional.of(new Seen(lease.position(), dated(report), ended + (ended - began) * REST_FACTOR));
+            } catch (RuntimeException e) { // What keeps the state from being read is reported as the replica's problem.
+                log.debug("the application's state cannot be inspected", e);
+                last = Optional.empty();
+            } finally {
+                busy.set(false);
+            }
+        }
+        return last.map(Seen::report);
+    }
+
+    /** An event that the application cannot date came with the state that this replica has opened. */
+    private Report dated(Report report) {
+        return new Report(
+                report.backlogs().stream()
+                        .map(it -> it.events() == 0 || it.oldestMillis().isPresent()
+                                ? it
+                                : new Backlog(it.outbox(), it.events(), it.more(), Optional.of(openedMillis)))
+                        .toList(),
+                report.blockedIndexes());
+    }
+}

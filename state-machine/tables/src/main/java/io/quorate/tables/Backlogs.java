@@ -1,0 +1,39 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.Inspectable.Backlog;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/** Measures the pending events that a shard owns. */
+final class Backlogs {
+    /** Bounds the time of one count. */
+    private static final int MAX_COUNTED = 100_000;
+
+    private Backlogs() {}
+
+    static List<Backlog> of(Layout layout, StateView view, EmitTimes times) {
+        return layout.catalog().outboxes().stream()
+                .map(outbox -> of(outbox.name(), view, times))
+                .toList();
+    }
+
+    private static Backlog of(String outbox, StateView view, EmitTimes times) {
+        Bytes prefix = StoreKeys.prefix(StoreKeys.EVENTS, outbox);
+        long[] count = {0};
+        long[] oldest = {Long.MAX_VALUE};
+        Span.of(prefix, 0).scan(view, (key, event) -> {
+            TupleReader id = new TupleReader(StoreKeys.tail(key, prefix.length()));
+            id.skip();
+            oldest[0] = Math.min(oldest[0], id.integer());
+            return ++count[0] < MAX_COUNTED;
+        });
+        return new Backlog(
+                outbox,
+                count[0],
+                count[0] == MAX_COUNTED,
+                count[0] == 0 ? Optional.empty() : times.millisOf(oldest[0]));
+    }
+}
