@@ -199,6 +199,7 @@ class CommandAnswersTest {
                 "standby arbiter remove orders",
                 "standby switchover orders " + nodes.address(1) + " --yes",
                 "shards split events --yes",
+                "shards claim events",
                 "shards trim events --yes",
                 "standby detach events --yes",
                 "standby promote copy --yes",

@@ -11,6 +11,7 @@ import io.quorate.tables.wire.Reserved.Problem;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -65,13 +66,14 @@ final class ReservedRequests {
     }
 
     /** @param command has passed {@link #validate} */
-    static Bytes apply(Layout layout, Reserved command, StateTransaction transaction) {
+    static Bytes apply(Layout layout, Reserved command, LogEntry entry, StateTransaction transaction) {
         if (command instanceof Reserved.Acknowledge done) {
             Bytes prefix = layout.outbox(done.outbox()).orElseThrow().prefix;
             done.keys().forEach(key -> transaction.delete(StoreKeys.join(prefix, key)));
             return Bytes.EMPTY;
         }
         Reserved.Insert insert = (Reserved.Insert) command;
+        Revisions.beforeImport(layout.table(insert.table()).table(), entry, transaction);
         return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), transaction));
     }
 

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
  * <pre>
  * (0, "head")                                  the catalog's version and fingerprint
  * (0, "catalog")                               the catalog
+ * (0, "revisions")                             after an import: what to add to an LSN, see {@link Revisions}
  * (0, "unready", index)                        while the index is built: the key of the next row to add
  * (0, "unready", index, values...)             no bytes; several rows have these values of a unique index
  * (1, table, key fields...)                    the row. The key is also the id of the row's timer
@@ -25,6 +26,8 @@ final class StoreKeys {
 
     static final Bytes HEAD = new TupleWriter().integer(0).string("head").toBytes();
     static final Bytes CATALOG = new TupleWriter().integer(0).string("catalog").toBytes();
+    static final Bytes REVISIONS =
+            new TupleWriter().integer(0).string("revisions").toBytes();
 
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 

@@ -127,7 +127,7 @@ public class TableApplication implements Application, Inspectable {
         if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command);
             ReservedRequests.validate(layout, reserved);
-            return () -> ReservedRequests.apply(layout, reserved, transaction);
+            return () -> ReservedRequests.apply(layout, reserved, entry, transaction);
         }
         TupleReader in = new TupleReader(command);
         Handler<?, ?> handler =

@@ -31,6 +31,7 @@ public final class Writes extends Reads {
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
     private RandomGenerator random;
+    private long revision;
     private int events;
 
     Writes(Layout layout, LogEntry entry, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
@@ -136,11 +137,14 @@ public final class Writes extends Reads {
 
     /**
      * Returns this command's revision, which is higher than that of any earlier command for the same routing key. It suits a row's version,
-     * or a generated id beside the routing key. Another shard may use the same number, and so may an imported row, so store a row with
-     * such an id by {@link #insert}.
+     * or a generated id beside the routing key. Another shard may use the same number, and so may an imported row from elsewhere, so store a row with
+     * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import into an empty table.
      */
     public long revision() {
-        return transaction.revisionOf(entry);
+        if (revision == 0) {
+            revision = Revisions.of(entry, transaction);
+        }
+        return revision;
     }
 
     /** Returns a generator that gives the same numbers on every replica. They can be predicted, so they do not suit secrets. */

@@ -234,8 +234,12 @@ final class DrivenLeader implements AutoCloseable {
 
     /** Returns the record with which {@code quorate shards trim} begins. */
     LogRecord assignment(Route route) {
+        return assignment(KeysCommand.Operation.ASSIGN, route);
+    }
+
+    LogRecord assignment(KeysCommand.Operation operation, Route route) {
         OwnedKeys.Rule rule = new OwnedKeys.Rule(replica.site().shard(), List.of(route));
-        return new KeysCommand(KeysCommand.Operation.ASSIGN, Optional.of(rule)).record();
+        return new KeysCommand(operation, Optional.of(rule)).record();
     }
 
     boolean canTrim() {
@@ -243,7 +247,7 @@ final class DrivenLeader implements AutoCloseable {
     }
 
     boolean isTrimming() {
-        return replica.machine().ownedKeys().stage() == OwnedKeys.Stage.DROPPING;
+        return replica.machine().ownedKeys().stage().isUnderWay();
     }
 
     boolean isMigrating() {

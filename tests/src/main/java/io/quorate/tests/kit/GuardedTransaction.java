@@ -43,6 +43,11 @@ final class GuardedTransaction implements StateTransaction, Timers {
     }
 
     @Override
+    public int featureLevel() {
+        return checked("feature level").featureLevel();
+    }
+
+    @Override
     public long revisionOf(LogEntry entry) {
         return checked("revision").revisionOf(entry);
     }

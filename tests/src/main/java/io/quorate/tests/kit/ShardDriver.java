@@ -15,6 +15,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.OwnedKeys;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -419,6 +420,17 @@ public final class ShardDriver implements AutoCloseable {
      * @throws IllegalStateException if the application has no trim at the apply version in force, or if its trim does not end
      */
     public void trim(Route route) {
+        trimFrom(assignment(KeysCommand.Operation.ASSIGN, route));
+    }
+
+    /** Takes the keys of a route, as {@code quorate shards claim} does. Returns false, and changes nothing, if it has data of others. */
+    public boolean claim(Route route) {
+        trimFrom(assignment(KeysCommand.Operation.CLAIM, route));
+        OwnedKeys keys = leader.replica().machine().ownedKeys();
+        return keys.missingRule(shard(), List.of(route)).isEmpty();
+    }
+
+    private LogRecord assignment(KeysCommand.Operation operation, Route route) {
         checkServing();
         if (!route.shards().contains(shard())) {
             throw new IllegalArgumentException("the route sends no key to shard " + shard() + ": " + route);
@@ -427,7 +439,7 @@ public final class ShardDriver implements AutoCloseable {
             throw new IllegalStateException(
                     "the application has no trim at apply version " + applyVersion() + "; see trimsSinceVersion");
         }
-        trimFrom(leader.assignment(route));
+        return leader.assignment(operation, route);
     }
 
     private void trimFrom(LogRecord start) {

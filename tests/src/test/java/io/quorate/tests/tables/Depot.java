@@ -41,14 +41,18 @@ final class Depot extends TableApplication {
     static final Table<Key, Stock> STOCK = Table.of("stock", Key.class, Stock.class);
     static final Outbox<Stock> ALERTS = Outbox.of("alerts", Stock.class);
 
-    static final Schema SCHEMA = Schema.builder("depot", Call.class)
-            .table(STOCK)
-            .outbox(ALERTS)
-            .allowImports()
-            .command(Change.class, Depot::change)
-            .query(Look.class, (it, state) -> read(state, it.other(), it.use()))
-            .queryAll(Find.class, (it, state) -> read(state, it.depot(), Use.GET), Long::sum)
-            .build();
+    static final Schema SCHEMA = schema("depot");
+
+    static Schema schema(String name) {
+        return Schema.builder(name, Call.class)
+                .table(STOCK)
+                .outbox(ALERTS)
+                .allowImports()
+                .command(Change.class, Depot::change)
+                .query(Look.class, (it, state) -> read(state, it.other(), it.use()))
+                .queryAll(Find.class, (it, state) -> read(state, it.depot(), Use.GET), Long::sum)
+                .build();
+    }
 
     Depot() {
         super(SCHEMA);

@@ -10,7 +10,7 @@ import java.util.Optional;
 /**
  * The payload of an entry of kind {@link EntryKind#KEYS}: u8 version 1, u8 operation, and an optional {@link OwnedKeys.Rule}.
  *
- * @param rule present exactly for {@link Operation#ASSIGN}
+ * @param rule present exactly for {@link Operation#ASSIGN} and {@link Operation#CLAIM}
  */
 public record KeysCommand(Operation operation, Optional<OwnedKeys.Rule> rule) {
     private static final int VERSION = 1;
@@ -24,11 +24,13 @@ public record KeysCommand(Operation operation, Optional<OwnedKeys.Rule> rule) {
         /** Replaces all rules by one, and begins to drop. It is refused while rows of other shards could become visible again. */
         ASSIGN,
         /** Makes the shard own every key, including the rows that were not dropped yet. */
-        ACCEPT_ALL
+        ACCEPT_ALL,
+        /** Adds a rule, and begins to check that the shard has no data which that gives away. It drops nothing. Needs feature level 12. */
+        CLAIM
     }
 
     public KeysCommand {
-        if (rule.isPresent() != (operation == Operation.ASSIGN)) {
+        if (rule.isPresent() != (operation == Operation.ASSIGN || operation == Operation.CLAIM)) {
             throw new IllegalArgumentException(operation + (rule.isPresent() ? " takes no rule" : " needs a rule"));
         }
     }

@@ -10,11 +10,13 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.RejectReason;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -36,7 +38,14 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
     public enum Stage {
         KEPT,
         DROPPING,
-        DROPPED
+        DROPPED,
+        /** The last rule is in force, but is taken back if the shard has data that it gives away. From feature level 12 on. */
+        CHECKING;
+
+        /** Returns true if a leader must log further steps. */
+        public boolean isUnderWay() {
+            return this == DROPPING || this == CHECKING;
+        }
     }
 
     /**
@@ -66,6 +75,25 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
                     .allMatch(shard::equals));
         }
 
+        /** Returns the other shards of a route all of whose keys this gives away. */
+        private Stream<ShardId> refusedIn(Route route) {
+            return routes.stream().flatMap(own -> {
+                Map<ShardId, Set<ShardId>> moves = route.moves(own);
+                return route.shards().stream()
+                        .filter(other -> !other.equals(shard)
+                                && !moves.getOrDefault(other, Set.of()).contains(shard)
+                                && !partOf(route, other).leavesOut(own));
+            });
+        }
+
+        private static Route partOf(Route route, ShardId shard) {
+            return route instanceof KeyRanges ranges
+                    ? new KeyRanges(ranges.ranges().stream()
+                            .filter(range -> range.shard().equals(shard))
+                            .toList())
+                    : route;
+        }
+
         public void write(Encoder out) {
             out.text(shard.value()).list(routes, OwnedKeys::writeRoute);
         }
@@ -85,7 +113,31 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
 
     /** Returns the keys after a split. No row is dropped before the split asks for that. */
     public OwnedKeys narrowedBy(Rule rule) {
-        return new OwnedKeys(Stream.concat(rules.stream(), Stream.of(rule)).toList(), Stage.KEPT);
+        return new OwnedKeys(
+                Stream.concat(withoutClaim().rules.stream(), Stream.of(rule)).toList(), Stage.KEPT);
+    }
+
+    /** Returns the keys before a claim that is still being checked, if any. */
+    public OwnedKeys withoutClaim() {
+        return stage == Stage.CHECKING ? new OwnedKeys(rules.subList(0, rules.size() - 1), Stage.DROPPED) : this;
+    }
+
+    /**
+     * Returns the rule that a shard must add to refuse the keys that its routes send to other shards; empty if it refuses them already.
+     *
+     * @param routes all of the cluster
+     */
+    public Optional<Rule> missingRule(ShardId name, Collection<Route> routes) {
+        List<Route> own =
+                routes.stream().filter(route -> route.shards().contains(name)).toList();
+        boolean getsAll = own.stream()
+                .anyMatch(route -> route.shards().size() == 1 && !new HashRing(List.of(name)).leavesOut(route));
+        boolean complete = own.stream().allMatch(route -> {
+            Set<ShardId> refused =
+                    rules.stream().flatMap(rule -> rule.refusedIn(route)).collect(Collectors.toSet());
+            return route.shards().stream().allMatch(other -> other.equals(name) || refused.contains(other));
+        });
+        return getsAll || complete ? Optional.empty() : Optional.of(new Rule(name, own));
     }
 
     public OwnedKeys at(Stage next) {

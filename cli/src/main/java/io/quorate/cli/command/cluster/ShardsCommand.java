@@ -46,6 +46,7 @@ import picocli.CommandLine.Parameters;
             ShardsCommand.Create.class,
             ShardsUpgradeCommand.class,
             ShardsSplitCommand.class,
+            ShardsClaimCommand.class,
             ShardsTrimCommand.class,
             ShardsSkipCommand.class,
             ShardsReconcileCommand.class,

@@ -105,7 +105,7 @@ public interface Application {
      * one that was applied keeps its result. A timer with such a command stays pending, and {@code quorate status} warns of it.
      *
      * <p>Only the leader calls this, under the rules of {@link #validate}, so adding or changing it needs no new {@link #version}. A shard
-     * that was never split or trimmed owns every key; clients check the route itself with {@code Router.atAll}.
+     * owns every key until it is split, trimmed, or claims those of its route; clients check the route itself with {@code Router.atAll}.
      *
      * @return no keys for a command that any shard may take
      * @throws IllegalArgumentException rejects the command as {@link #validate} does

@@ -29,10 +29,15 @@ public interface ApplyContext {
 
     /**
      * Returns whether a key, as clients give it to the route, belongs to this shard at the entry that is being applied. The answer follows
-     * from the log, so it is equal on all replicas. A shard that was never split or trimmed owns every key.
+     * from the log, so it is equal on all replicas. A shard owns every key until it is split, trimmed, or claims those of its route.
      */
     default boolean owns(Bytes routingKey) {
         return true;
+    }
+
+    /** Returns the feature level of the log at this entry. A library inside apply functions changes its own rules by it. */
+    default int featureLevel() {
+        return 1;
     }
 
     /** Returns the shard's timers. */

@@ -43,7 +43,7 @@ public interface StateView {
     /**
      * Returns whether a key, as clients give it to the route, belongs to this shard in the state that this view shows. After a split, both
      * halves hold all rows until {@link Application#trim} has ended, so a scan should skip the rows whose routing key is not owned. A shard
-     * that was never split or trimmed owns every key.
+     * owns every key until it is split, trimmed, or claims those of its route.
      */
     default boolean owns(Bytes routingKey) {
         return true;

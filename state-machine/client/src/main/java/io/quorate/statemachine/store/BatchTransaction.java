@@ -37,6 +37,7 @@ public final class BatchTransaction implements StateTransaction {
     private Timers timers = StateTransaction.super.timers();
     private ToLongFunction<LogEntry> wallClock = StateTransaction.super::wallClockMillis;
     private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
+    private IntSupplier featureLevel = StateTransaction.super::featureLevel;
     private Predicate<Bytes> ownership = StateTransaction.super::owns;
 
     private Optional<ChangeObserver> observer = Optional.empty();
@@ -97,6 +98,16 @@ public final class BatchTransaction implements StateTransaction {
     @Override
     public long wallClockMillis(LogEntry entry) {
         return wallClock.applyAsLong(entry);
+    }
+
+    /** Sets what {@link #featureLevel} returns. API: internal. */
+    public void useFeatureLevel(IntSupplier ofShard) {
+        featureLevel = ofShard;
+    }
+
+    @Override
+    public int featureLevel() {
+        return featureLevel.getAsInt();
     }
 
     /** Sets what {@link #owns} returns. */

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node;
 import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.admin.EngineChecks;
+import io.quorate.statemachine.cluster.admin.KeyClaims;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -231,6 +232,24 @@ public final class ClusterTopology {
             }
             apply(step, sends, members);
         }
+        try {
+            new KeyClaims(calls, admin.progress())
+                    .beginAll(sends.stream().flatMap(send -> send.to().stream()).toList());
+        } catch (AdminException e) { // The topology is as wanted, so a repetition would have no step.
+            admin.progress()
+                    .accept("some shards may still take the keys of others; see 'quorate status': " + e.getMessage());
+        }
+    }
+
+    /**
+     * Makes a shard refuse the keys that its routes send to other shards, and deletes nothing. A new route does that for its shards by
+     * itself. The application must name its keys and trim, as tables do.
+     *
+     * @throws AdminException {@code FAILED} if the shard holds data of such keys, and then stays as it was; {@code REFUSED} if it cannot
+     *     make a claim
+     */
+    public void claimKeys(ShardId shard) {
+        new KeyClaims(calls, admin.progress()).run(shard);
     }
 
     private void apply(Step step, List<Step.Send> sends, PlannedMembers members) {

@@ -182,6 +182,7 @@ public final class ReplicaStateMachine {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
         transaction.reportChangesTo(digests.effects());
         transaction.useWallClock(wallClock::millisOf);

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.replica.outcome.EntryEffects;
 import io.quorate.statemachine.store.BatchTransaction;
 import io.quorate.statemachine.store.BoundedBatch;
 import io.quorate.statemachine.store.Keyspace;
@@ -72,7 +73,7 @@ public final class StoreEntryApplier implements EntryApplier {
         this.gate = openGate(store);
         this.sessions = StoredSessions.load(store, limits);
         this.system = StoredSystem.load(store, application, LogBeginning.of(first));
-        this.timers = new StoredTimers(store, system);
+        this.timers = new StoredTimers(store, system, new EntryEffects());
         this.answers = new StoredAnswers(store, system);
         this.wallClock = new StoredWallClock(store, system);
         this.sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
@@ -128,6 +129,7 @@ public final class StoreEntryApplier implements EntryApplier {
         timers.begin(batch);
         answers.begin(batch);
         transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
         transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));

@@ -15,6 +15,7 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.UnsupportedVersionException;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Inheritance;
 import io.quorate.wal.ship.KeysCommand;
 import io.quorate.wal.ship.OwnedKeys;
@@ -22,6 +23,7 @@ import io.quorate.wal.ship.OwnedKeys.Stage;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
 
 /**
  * A shard's {@link OwnedKeys} in the row {@code keys1} of {@link Keyspace#SYSTEM}, so that every copy of the state has them. While the rows
@@ -95,7 +97,18 @@ public final class StoredOwnedKeys {
     ApplyResult apply(LogEntry entry) {
         KeysCommand command = KeysCommand.decode(entry.payload());
 
-        if (command.operation() == KeysCommand.Operation.ACCEPT_ALL) {
+        if (command.operation() == KeysCommand.Operation.CLAIM) {
+            OwnedKeys.Rule rule = command.rule().orElseThrow();
+            if (isKv || versions.current().featureLevel() < VersionSupport.OUTCOMES) {
+                return ApplyResult.refusal("a claim needs feature level " + VersionSupport.OUTCOMES
+                        + ", and an application other than kv");
+            } else if (owned.rules().contains(rule)) {
+                return ApplyResult.OK;
+            } else if (owned.stage() != Stage.DROPPED) {
+                return ApplyResult.refusal("an earlier change of the shard's keys is unfinished");
+            }
+            store(owned.narrowedBy(rule).at(Stage.CHECKING), Bytes.EMPTY);
+        } else if (command.operation() == KeysCommand.Operation.ACCEPT_ALL) {
             store(OwnedKeys.ALL, Bytes.EMPTY);
         } else if (!isKv && command.rule().isPresent()) {
             // Such a shard hides and refuses no key, so the old rules say nothing about its data.
@@ -111,14 +124,38 @@ public final class StoredOwnedKeys {
             store(owned.at(Stage.DROPPING), Bytes.EMPTY);
         }
         if (owned.stage() == Stage.DROPPING) {
-            Optional<Bytes> rest = isKv ? new DropStep().run(next) : trim(entry);
+            Optional<Bytes> rest = isKv ? new DropStep().run(next) : trim(entry, owned::owns);
             store(rest.isPresent() ? owned : owned.at(Stage.DROPPED), rest.orElse(Bytes.EMPTY));
+        } else if (owned.stage() == Stage.CHECKING) {
+            check(entry);
         }
         return ApplyResult.OK;
     }
 
+    /** Takes a step of a trim that keeps everything, and so learns of which keys the shard has data. The claim already keeps new data out. */
+    private void check(LogEntry entry) {
+        OwnedKeys claimed = owned;
+        OwnedKeys before = claimed.withoutClaim();
+        boolean[] foreign = {false};
+        Optional<Bytes> rest;
+        owned = before; // A trim may also go by its transaction's owns.
+        try {
+            rest = trim(entry, key -> {
+                foreign[0] |= before.owns(key) && !claimed.owns(key);
+                return true;
+            });
+        } finally {
+            owned = claimed;
+        }
+        if (foreign[0]) {
+            store(before, Bytes.EMPTY);
+        } else {
+            store(rest.isPresent() ? claimed : claimed.at(Stage.DROPPED), rest.orElse(Bytes.EMPTY));
+        }
+    }
+
     /** The leader logs a step only if it can trim, so a replica that cannot must halt: it would keep what the others drop. */
-    private Optional<Bytes> trim(LogEntry entry) {
+    private Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps) {
         int version = versions.current().applyVersion();
         if (!canTrim(application, version)) {
             throw new UnsupportedVersionException(
@@ -126,16 +163,18 @@ public final class StoredOwnedKeys {
                             + "' has no trim at apply version " + version + "; start it with a build that has");
         }
         try {
-            return application.trim(entry, owned::owns, next, rows).map(Bytes::compact);
+            return application.trim(entry, keeps, next, rows).map(Bytes::compact);
         } catch (RuntimeException | Error e) { // of the application
             throw new ApplyFailedException(application.name(), entry, e);
         }
     }
 
-    /** Keeps the remaining rows until a drop is asked for again. */
+    /** Keeps the remaining rows until a drop is asked for again, and gives up a claim. */
     void stopDropping() {
         if (owned.stage() == Stage.DROPPING) {
             store(owned.at(Stage.KEPT), Bytes.EMPTY);
+        } else if (owned.stage() == Stage.CHECKING) {
+            store(owned.withoutClaim(), Bytes.EMPTY);
         }
     }
 

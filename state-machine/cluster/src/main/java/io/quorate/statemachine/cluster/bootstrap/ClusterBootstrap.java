@@ -1,6 +1,7 @@
 package io.quorate.statemachine.cluster.bootstrap;
 
 import io.quorate.statemachine.cluster.admin.ClusterFounding;
+import io.quorate.statemachine.cluster.admin.KeyClaims;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -249,6 +250,10 @@ public final class ClusterBootstrap implements AutoCloseable {
                 // The routes come first, so that their listeners hear a shard's first entry.
                 plan.routes().forEach(route -> create(calls, route));
                 plan.shards().forEach(shard -> create(calls, shard));
+                new KeyClaims(calls, log::debug)
+                        .beginAll(plan.routes().stream()
+                                .map(BootstrapPlan.InitialRoute::route)
+                                .toList());
                 calls.onMetadata(NodeOps.MARK_FORMED, AdminOperation.EMPTY);
             }
         }

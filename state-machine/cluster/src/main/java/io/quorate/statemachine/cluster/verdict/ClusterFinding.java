@@ -107,6 +107,7 @@ public record ClusterFinding(
         OPERATION_RUNNING(Severity.WARNING),
         MIGRATION_WAITING(Severity.WARNING),
         MIGRATION_STOPPED(Severity.WARNING),
+        KEYS_UNCLAIMED(Severity.WARNING),
         INDEX_UNREADY(Severity.WARNING),
         SHARD_CREATING(Severity.WARNING),
         SHARD_AT_RISK(Severity.WARNING),

@@ -304,6 +304,12 @@ final class DefaultActions {
                         .explained("Deploy a build that migrates at a higher apply version, and raise the version."));
             case MIGRATION_RUNNING ->
                 List.of(WAIT, inspect("If it does not end, check that the shard takes writes and has disk space."));
+            case KEYS_UNCLAIMED ->
+                List.of(
+                        run("shards", "upgrade", "meta")
+                                .explained("If the cluster need not go back to an earlier release, raise its level."),
+                        run("shards", "upgrade", shard),
+                        run("shards", "claim", shard).explained("Give it its keys, which deletes nothing."));
             case INDEX_UNREADY ->
                 List.of(inspect("List the duplicates, and change or delete their rows.", "tables", "list", shard));
             case EVENTS_PENDING -> List.of(inspect("Start a relay for the outbox, or read its log if one runs."));

@@ -163,6 +163,7 @@ public final class NodeOperations implements AdminHandler {
         status().report(() -> TimeFindings.of(node));
         status().report(() -> MigrationFindings.of(node));
         status().report(() -> TableFindings.of(node));
+        status().report(new RouteFindings(node, nodes, status::metadataAfter)::findings);
     }
 
     private void serveMetadata() {

@@ -224,7 +224,7 @@ final class StatusOperation {
                 status.neededIndex());
     }
 
-    private Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {
+    Optional<MetadataCopy> metadataAfter(MetadataCopy.Revision known) {
         try {
             return node.host()
                     .flatMap(host -> host.find(MetadataShard.ID))

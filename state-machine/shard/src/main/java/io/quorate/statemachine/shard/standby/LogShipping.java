@@ -435,7 +435,9 @@ public final class LogShipping implements ShardShipping {
                                     "the leader's build of the application has no trim at the shard's apply version")
                             : ShardAppends.NOT_CURRENT);
         }
-        return system.append(command.record(), VersionSupport.OWNERSHIP, "changes of a shard's keys", timeout);
+        int level =
+                command.operation() == KeysCommand.Operation.CLAIM ? VersionSupport.OUTCOMES : VersionSupport.OWNERSHIP;
+        return system.append(command.record(), level, "changes of a shard's keys", timeout);
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.ship.KeysCommand;
-import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -53,7 +52,7 @@ public final class StepLogging {
     }
 
     private boolean isTrimming() {
-        return shard.state().ownedKeys().stage() == OwnedKeys.Stage.DROPPING;
+        return shard.state().ownedKeys().stage().isUnderWay();
     }
 
     private boolean isMigrating() {

@@ -1,0 +1,137 @@
+package io.quorate.statemachine.node.ops;
+
+import io.quorate.statemachine.cluster.metadata.MetadataShard;
+import io.quorate.statemachine.cluster.rpc.AdminClient;
+import io.quorate.statemachine.cluster.status.MetadataCopy;
+import io.quorate.statemachine.cluster.status.StatusRequest;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
+import io.quorate.statemachine.cluster.verdict.ClusterFinding.Severity;
+import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.statemachine.shard.lifecycle.ShardHost;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
+import io.quorate.wal.log.Ordering;
+import io.quorate.wal.log.VersionSupport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reports the shards that a node leads and that take keys which their routes send elsewhere. Thread-safe; a call may block briefly. */
+final class RouteFindings {
+    private static final Logger log = LoggerFactory.getLogger(RouteFindings.class);
+    private static final Duration TIMEOUT = Duration.ofMillis(500);
+
+    private final LocalNode node;
+    private final AdminClient nodes;
+    private final Function<MetadataCopy.Revision, Optional<MetadataCopy>> local;
+    private final AtomicInteger nextMember = new AtomicInteger();
+    private volatile Optional<MetadataCopy> known = Optional.empty();
+
+    /** @param local returns this node's replica of the metadata if that is newer than a revision */
+    RouteFindings(LocalNode node, AdminClient nodes, Function<MetadataCopy.Revision, Optional<MetadataCopy>> local) {
+        this.node = node;
+        this.nodes = nodes;
+        this.local = local;
+    }
+
+    List<ClusterFinding> findings() {
+        Optional<ShardHost> host = node.host();
+        List<HostedShard> led = host.stream()
+                .flatMap(served -> served.all().stream())
+                .filter(RouteFindings::couldClaim)
+                .toList();
+        if (led.isEmpty()) {
+            return List.of();
+        }
+        Map<String, Route> routes = routes(host.orElseThrow());
+        return led.stream().flatMap(shard -> of(shard, routes).stream()).toList();
+    }
+
+    private static boolean couldClaim(HostedShard shard) {
+        return shard.ordering() == Ordering.TOTAL
+                && shard.shipping().namesKeys()
+                && shard.shipping().migration().isPresent() // Only the ready leader of a primary has this.
+                && shard.shipping().trimsSinceVersion().orElse(Integer.MAX_VALUE)
+                        <= shard.status().versions().applyVersion();
+    }
+
+    private static Optional<ClusterFinding> of(HostedShard replica, Map<String, Route> routes) {
+        ShardId shard = replica.descriptor().shard();
+        return replica.shipping()
+                .ownedKeys()
+                .missingRule(shard, routes.values())
+                .map(rule -> {
+                    List<String> names = routes.keySet().stream()
+                            .filter(name -> rule.routes().contains(routes.get(name)))
+                            .toList();
+                    ClusterFinding usual = new ClusterFinding(
+                            Code.KEYS_UNCLAIMED,
+                            "",
+                            shard.value(),
+                            "shard " + shard + " takes keys that route " + String.join(", ", names)
+                                    + " sends to other shards, so a row that a command writes there cannot be found through the route");
+                    return replica.status().versions().featureLevel() >= VersionSupport.OUTCOMES
+                            ? usual.withActions(
+                                    List.of(usual.actions().get(usual.actions().size() - 1)))
+                            : new ClusterFinding(
+                                    usual.code(),
+                                    "",
+                                    usual.shard(),
+                                    usual.message(),
+                                    usual.actions(),
+                                    usual.name(),
+                                    isUpgraded(replica) ? usual.severity() : Severity.NOTICE);
+                });
+    }
+
+    /** A rolling upgrade waits for a healthy status after each node, and nothing can be done about the keys before its end. */
+    private static boolean isUpgraded(HostedShard replica) {
+        return replica.surveyVersions()
+                .thenApply(survey ->
+                        survey.silent().isEmpty() && survey.newest().featureLevel() >= VersionSupport.OUTCOMES)
+                .exceptionally(failure -> false)
+                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** A node without a replica of the metadata asks one member of it, and otherwise goes by the routes that it has seen last. */
+    private Map<String, Route> routes(ShardHost host) {
+        MetadataCopy.Revision revision = known.map(MetadataCopy::revision).orElse(MetadataCopy.Revision.NONE);
+        Optional<MetadataCopy> newer =
+                host.find(MetadataShard.ID).isPresent() ? local.apply(revision) : fetch(host, revision);
+        if (newer.isPresent()) {
+            known = newer;
+        }
+        return known.flatMap(MetadataCopy::routes)
+                .map(MetadataCopy.Routes::byName)
+                .orElse(Map.of());
+    }
+
+    private Optional<MetadataCopy> fetch(ShardHost host, MetadataCopy.Revision revision) {
+        List<Peer> members = host.authority().membersOf(MetadataShard.ID).peers().stream()
+                .filter(peer -> peer.role().holdsData())
+                .toList();
+        if (members.isEmpty()) {
+            return Optional.empty();
+        }
+        Peer member = host.addresses().locate(members.get(Math.floorMod(nextMember.get(), members.size())));
+        try {
+            StatusRequest request = new StatusRequest(Optional.of(MetadataShard.ID), Optional.of(revision));
+            return nodes.call(member.address(), StatusRequest.STATUS, request, TIMEOUT)
+                    .metadata();
+        } catch (AdminException e) {
+            nextMember.incrementAndGet();
+            log.debug("the routes cannot be read from {}: {}", member.address(), e.getMessage());
+            return Optional.empty();
+        }
+    }
+}

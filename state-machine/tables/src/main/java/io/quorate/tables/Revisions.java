@@ -1,0 +1,43 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.VersionSupport;
+
+/**
+ * The revisions that handlers and events get. Rows that move to a new shard come with ids that were made of the old shard's revisions, and
+ * receivers remember those of its events. So an import into an empty table lets revisions continue at the wall clock's microseconds, as
+ * a restore does. A shard applies fewer entries than that, so they are then above those of every earlier shard.
+ */
+final class Revisions {
+    /** The microseconds of the year 2112. A later clock is ignored, so that revisions stay below 2^53. */
+    private static final long LATEST_CLOCK_MILLIS = (1L << 52) / 1000;
+
+    private Revisions() {}
+
+    static long of(LogEntry entry, StateTransaction transaction) {
+        return Math.max(
+                transaction.revisionOf(entry), offset(transaction) + entry.lsn().value());
+    }
+
+    static void beforeImport(Table<?, ?> table, LogEntry entry, StateTransaction transaction) {
+        if (transaction.featureLevel() >= VersionSupport.OUTCOMES
+                && !IndexEntries.hasAtLeast(transaction, table.prefix, 1)) {
+            long clock = transaction.wallClockMillis(entry);
+            if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {
+                long offset = clock * 1000 - entry.lsn().value();
+                transaction.put(
+                        StoreKeys.REVISIONS, new TupleWriter().integer(offset).toBytes());
+            }
+        }
+    }
+
+    private static long offset(StateTransaction transaction) {
+        return transaction
+                .get(StoreKeys.REVISIONS)
+                .map(row -> new TupleReader(row).integer())
+                .orElse(0L);
+    }
+}
