@@ -67,7 +67,7 @@ final class Remedies {
             rounds++;
             return Optional.empty();
         }
-        // Findings that come and go must not put a drastic step off for ever.
+        // Findings that come and go must not put a drastic step off indefinitely.
         return all.stream()
                 .filter(progress ->
                         progress.dueNanos - now <= 0 && progress.action().isPresent())

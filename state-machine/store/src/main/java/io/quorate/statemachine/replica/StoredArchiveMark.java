@@ -35,8 +35,8 @@ public final class StoredArchiveMark {
             return;
         }
         if (entry.kind() == EntryKind.PROMOTE && !system.followed().isStandby()) {
-            List<LogLife> lives = system.followed().standing().history().lives();
-            if (lives.get(lives.size() - 1).besides()) {
+            List<LogLife> timelines = system.followed().standing().history().lives();
+            if (timelines.get(timelines.size() - 1).besides()) {
                 batch.delete(Keyspace.SYSTEM, KEY);
             }
         } else if (entry.kind() == EntryKind.SLOT) {

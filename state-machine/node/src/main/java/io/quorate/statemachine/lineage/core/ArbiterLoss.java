@@ -75,11 +75,11 @@ public record ArbiterLoss(FamilyMember member, Family family) {
 
     /** Returns true if a recovery began the primary's timeline. A promotion or a restore ends the arrangement with an arbiter. */
     private boolean continuesRecovery() {
-        List<LogLife> lives = member.history().lives();
+        List<LogLife> timelines = member.history().lives();
         return member.isRecovered()
                 && !member.standby()
-                && lives.size() > 1
-                && !lives.get(lives.size() - 1).besides()
+                && timelines.size() > 1
+                && !timelines.get(timelines.size() - 1).besides()
                 && member.lastPromotion(family)
                         .filter(it -> Timelines.lastGroupOf(it).equals(group()))
                         .isEmpty();

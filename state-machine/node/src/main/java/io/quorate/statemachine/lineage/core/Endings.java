@@ -47,13 +47,13 @@ public record Endings(Family family) {
 
     /** Returns the split that a promotion record stands for. Release 0.4 neither declares splits nor passes declarations on. */
     Optional<Split> splitIn(Promotion promotion) {
-        List<LogLife> lives = promotion.history().lives();
+        List<LogLife> timelines = promotion.history().lives();
         UUID group = Timelines.lastGroupOf(promotion.history());
-        if (!group.equals(lives.get(lives.size() - 2).group())) {
+        if (!group.equals(timelines.get(timelines.size() - 2).group())) {
             return Optional.empty();
         }
         Optional<Split> declared = family.facts(promotion.side(), Fact.Split.class)
-                .filter(split -> split.group().equals(group) && split.timelines() == lives.size())
+                .filter(split -> split.group().equals(group) && split.timelines() == timelines.size())
                 .findAny()
                 .map(split -> new Split(promotion, split.promotedIn()));
         if (declared.isPresent() || promotion.stamp() == 0) {

@@ -59,13 +59,15 @@ final class Timelines {
     static Optional<LogHistory> lastPromotion(
             ShardDescriptor shard, LogHistory history, Predicate<UUID> beganAsStandby) {
         List<UUID> own = groupsOf(shard);
-        List<LogLife> lives = history.lives();
-        for (int i = lives.size() - 1; i > 0 && own.contains(lives.get(i).group()); i--) {
-            UUID before = lives.get(i - 1).group();
+        List<LogLife> timelines = history.lives();
+        for (int i = timelines.size() - 1;
+                i > 0 && own.contains(timelines.get(i).group());
+                i--) {
+            UUID before = timelines.get(i - 1).group();
             boolean recovery = own.contains(before)
-                    && !before.equals(lives.get(i).group())
-                    && !beganAsStandby.test(lives.get(i).group());
-            if (!recovery && !lives.get(i).besides()) {
+                    && !before.equals(timelines.get(i).group())
+                    && !beganAsStandby.test(timelines.get(i).group());
+            if (!recovery && !timelines.get(i).besides()) {
                 return Optional.of(first(history, i + 1));
             }
         }
