@@ -30,7 +30,9 @@ class TutorialTest {
         List<String> added = PAGE.blocks(UPGRADE, "java");
         String locks = addAbove("    static final Table<", added.get(0) + "\n", first.get(0));
 
-        assertThat(EXAMPLE.resolve("pom.xml")).hasContent(PAGE.blocks("xml").get(0));
+        // Only the example has the test against a model.
+        assertThat(Files.readString(EXAMPLE.resolve("pom.xml")).replaceFirst(".*<artifactId>jqwik<.*\n", ""))
+                .isEqualToIgnoringNewLines(PAGE.blocks("xml").get(0));
         assertThat(EXAMPLE.resolve(LOCKS)).hasContent(addAbove("            .build();", added.get(1), locks));
         assertThat(EXAMPLE.resolve(CLIENT))
                 .hasContent(addAbove("                    default ->", added.get(2), first.get(1)));
