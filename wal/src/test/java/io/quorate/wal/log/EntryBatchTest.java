@@ -87,7 +87,7 @@ class EntryBatchTest {
         EntryBatch batch = new EntryBatch(CLUSTER, Generation.FIRST, 7, List.of(RECORD));
         assertRefused(forge(batch, 0, 'X'), "not a Quorate batch");
         assertRefused(forge(batch, 4, 2), "version 2");
-        assertRefused(forge(batch, 5, 1), "flags 1");
+        assertRefused(forge(batch, 5, 2), "flags 2");
         assertRefused(forge(batch, 7, 65), "header length 65");
         assertRefused(forge(batch, 59, 1), "reserved");
         assertRefused(forge(batch, 31, 0), "generation < 1");

@@ -15,6 +15,7 @@ import io.quorate.wal.ship.ShippedState.Copy;
 import io.quorate.wal.ship.ShippedState.Range;
 import io.quorate.wal.ship.ShippedState.Row;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
@@ -157,5 +158,19 @@ class ShippedFormsTest {
         assertThatThrownBy(() -> new ShippedEntries(HISTORY, 0, List.of(within)))
                 .as("it would stop every replica of the standby")
                 .hasMessageContaining("no entry of a log");
+    }
+
+    @Test
+    void outcomesTakeVersionThreeAndArePinned() {
+        ShippedEntries plain = entries(1, Bytes.EMPTY);
+        ShippedEntries checked = new ShippedEntries(
+                HISTORY, 17, plain.entries(), Set.of(), List.of(), List.of(new OutcomeDigest(2, 8, 0x0102030405L)));
+        Bytes encoded = checked.encode(Compression.NONE);
+
+        assertThat(ShippedEntries.decode(encoded)).isEqualTo(checked);
+        assertThat(HexFormat.of().formatHex(encoded.toArray()))
+                .startsWith("03")
+                .contains("0000" + "00" + "02" + "0410" + "0000000102030405");
+        assertThat(checked.withoutOutcomes().encode(Compression.NONE)).isEqualTo(plain.encode(Compression.NONE));
     }
 }

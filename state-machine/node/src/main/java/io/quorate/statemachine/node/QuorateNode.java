@@ -30,6 +30,7 @@ import io.quorate.statemachine.node.ops.ArchiveLosses;
 import io.quorate.statemachine.node.ops.ClaimedNode;
 import io.quorate.statemachine.node.ops.ConnectionLimitModule;
 import io.quorate.statemachine.node.ops.DeferredRaises;
+import io.quorate.statemachine.node.ops.DisputedOutcomes;
 import io.quorate.statemachine.node.ops.LevelCeiling;
 import io.quorate.statemachine.node.ops.LocalNode;
 import io.quorate.statemachine.node.ops.LossOperations;
@@ -579,6 +580,7 @@ public final class QuorateNode implements AutoCloseable {
         }
         host.shards().onHandedOver(notes::handedOver);
         lineage.ifPresent(keeper -> keeper.start(outbox::record));
+        DisputedOutcomes.watch(host.shards(), outbox);
         takeover.ifPresent(
                 work -> work.start(host.shards(), outbox, lineage.orElseThrow().keeper()));
         modules.start(host.shards());

@@ -169,15 +169,14 @@ public final class LossOps {
                 nowMillis);
     }
 
-    /** Describes entries that get the outcomes of another build than the one that acknowledged them. */
+    /** Describes entries that may have got the outcomes of another build than the one that acknowledged them. */
     public static PossibleLoss ofOutcomes(ShardDescriptor shard, Lsn first, long nowMillis) {
         return new PossibleLoss(
                 id(shard, "outcomes " + shard.groupId() + " " + first),
                 shard.shard(),
                 Optional.empty(),
                 Optional.empty(),
-                "an operator has accepted that entries from " + first
-                        + " on may have other outcomes than the acknowledged ones;"
+                "entries from " + first + " on may have other outcomes than the acknowledged ones;"
                         + " check those writes, and repeat the missing ones",
                 nowMillis);
     }

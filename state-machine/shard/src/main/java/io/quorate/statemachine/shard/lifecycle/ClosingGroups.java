@@ -34,6 +34,9 @@ public final class ClosingGroups {
     /** A leader without a majority gives up before, and a healthy one has answered before. */
     private static final Duration ANSWERS = Duration.ofSeconds(5);
 
+    /** A leader whose majority has stopped before it cannot log its last outcomes. */
+    private static final Duration LAST_OUTCOMES = Duration.ofSeconds(1);
+
     private static final int THREADS = 16;
     private static final long LOOK_AGAIN_NANOS = 5_000_000;
 
@@ -63,7 +66,11 @@ public final class ClosingGroups {
         if (!isSoon(() -> shards.stream().allMatch(ShardReplica::hasAnswered), ANSWERS)) {
             log.warn(
                     "not all appends were committed before their shards closed; who made them cannot know whether they will be");
+            return;
         }
+        List<CompletableFuture<Void>> logged =
+                shards.stream().map(shard -> shard.appends().logLastOutcomes()).toList();
+        isSoon(() -> logged.stream().allMatch(CompletableFuture::isDone), LAST_OUTCOMES);
     }
 
     /** @throws IOException if that does not end in time; whatever does not end goes on */

@@ -3,6 +3,7 @@ package io.quorate.statemachine.shard.lifecycle;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.lifecycle.ServedReplicas.Served;
+import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.time.Duration;
@@ -25,10 +26,12 @@ public final class DifferingReplicas {
                 .flatMap(replica -> stateOf(replica).outcomes().difference());
     }
 
-    /** Logs an entry, because only that reaches a halted replica's apply thread, and writes a checkpoint after it. */
+    /** Logs an entry without an effect, because only that reaches a halted replica's apply thread, and writes a checkpoint after it. */
     public CompletableFuture<Lsn> offerCheckpoint(UUID group, Duration timeout) throws IOException {
         ShardReplica leader = served(group).shard();
-        return leader.logBlank(timeout).thenCompose(logged -> leader.checkpoint(timeout));
+        return leader.appends()
+                .appendInternal(BatchSequencer.BLANK, timeout)
+                .thenCompose(logged -> leader.checkpoint(timeout));
     }
 
     /** Lets a replica fetch another member's checkpoint. It does nothing to one that does not differ. */

@@ -39,7 +39,6 @@ import io.quorate.statemachine.store.StateDigest;
 import io.quorate.statemachine.store.StateStoreException;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.engine.ConsensusGroup;
 import io.quorate.wal.engine.LogProgress;
 import io.quorate.wal.log.AppendOutcome;
@@ -166,6 +165,10 @@ final class ShardReplica implements HostedShard, GroupEvents {
                 : Optional.empty();
     }
 
+    ShardAppends appends() {
+        return appends;
+    }
+
     RetentionLimit retention() {
         return retention;
     }
@@ -267,11 +270,6 @@ final class ShardReplica implements HostedShard, GroupEvents {
         }
         activity().noteWork();
         return shared.executors().forCaller(gate.read(() -> reads.query(query, consistency, timeout)));
-    }
-
-    /** Logs a record without an effect. A standby logs it too, and rejects it at apply. */
-    CompletableFuture<AppendOutcome> logBlank(Duration timeout) {
-        return appends.appendInternal(BatchSequencer.BLANK, timeout);
     }
 
     /** As {@link ShardReads#confirmedIndex}. */

@@ -482,10 +482,15 @@ public final class ShardAppends {
                 : drained;
     }
 
-    /** Otherwise a successor with another build could lead before it has been compared with this leader. */
-    private CompletableFuture<Void> logLastOutcomes() {
+    /**
+     * Logs the outcomes that this leader has answered last, while the batcher is held or closed. Otherwise a successor with another build could
+     * lead before it has been compared with this leader. The result never fails.
+     */
+    public CompletableFuture<Void> logLastOutcomes() {
         OutcomeCheck outcomes = shard.state().outcomes();
-        if (!current || !shard.state().logsOutcomes() || !outcomes.isUnlogged() || outcomes.isUnconfirmed()) {
+        boolean logs =
+                current && shard.state().checksLastOutcomes() && shard.state().logsOutcomes();
+        if (!logs || !outcomes.isUnlogged() || outcomes.isUnconfirmed()) {
             return CompletableFuture.completedFuture(null);
         }
         return CompletableFuture.completedFuture(List.of(OUTCOME))
