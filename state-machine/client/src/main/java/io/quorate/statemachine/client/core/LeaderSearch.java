@@ -301,10 +301,10 @@ final class LeaderSearch {
             return false;
         }
         boolean changed = !leader.equals(choice.map(ReplicaPick.Choice::address))
-                || !life.equals(choice.map(ReplicaPick.Choice::life));
+                || !life.equals(choice.map(ReplicaPick.Choice::incarnation));
         leader = choice.map(ReplicaPick.Choice::address);
         leaderEpoch = -1;
-        life = choice.map(ReplicaPick.Choice::life);
+        life = choice.map(ReplicaPick.Choice::incarnation);
         multiMaster = true;
         asking = false;
         return changed;
