@@ -1,7 +1,9 @@
 package io.quorate.cli.command;
 
 import io.quorate.cli.command.support.Amount;
+import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Output;
 import io.quorate.cli.demo.RaidDemo;
@@ -51,6 +53,10 @@ final class DemoRaidCommand implements Callable<Integer> {
         place.check();
         Path file = input != null ? input : Path.of(System.getProperty("java.home"), "lib", "modules");
         Converters.readable(spec, "--input", file);
+        if (DataFiles.isStream(file)) {
+            throw new CommandFailure(
+                    ExitCode.USAGE, "--input: " + file + " is a pipe or a device, and the demo reads its file twice");
+        }
         RaidReport report = place.run(new RaidDemo(file, timeout.watch(output)));
         output.print(report, text(report));
         return report.equal() ? ExitCode.OK.status() : ExitCode.FAILED.status();

@@ -23,7 +23,9 @@ import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.WriteConcern;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -148,6 +150,17 @@ class GossipCommandsTest {
                             .err())
                     .contains("truncated", "nothing was loaded");
             assertThat(shell.quorate("kv scan empty")).startsWith("(0 entries");
+
+            InputStream standardInput = System.in;
+            System.setIn(new ByteArrayInputStream(whole));
+            try {
+                assertThat(CommandRun.of(("kv load empty --input -" + servers).split(" "))
+                                .out())
+                        .startsWith("loaded ")
+                        .doesNotStartWith("loaded 0");
+            } finally {
+                System.setIn(standardInput);
+            }
         }
     }
 

@@ -24,7 +24,7 @@ final class ReportOutput {
             paramLabel = "FILE",
             arity = "0..1",
             fallbackValue = STANDARD_OUTPUT,
-            converter = Converters.OutputFile.class,
+            converter = Converters.Destination.class,
             description = "Print one JSON object instead of the table, or write it to a file. Default: only the table.")
     private Path jsonFile;
 

@@ -2,6 +2,8 @@ package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
+import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.JsonText;
 import io.quorate.cli.command.support.OnOneShard;
@@ -51,6 +53,7 @@ public final class AppCommand extends CommandGroup {
         @Option(
                 names = "--input",
                 paramLabel = "FILE",
+                converter = Converters.Input.class,
                 description = "Send this whole file, byte for byte; - is standard input. Default: none")
         private Path input;
 
@@ -100,7 +103,7 @@ public final class AppCommand extends CommandGroup {
 
         private Bytes readInput() {
             try {
-                return Bytes.wrap(input.toString().equals("-") ? SmallFile.bytes(System.in) : SmallFile.bytes(input));
+                return Bytes.wrap(DataFiles.isStandard(input) ? SmallFile.bytes(System.in) : SmallFile.bytes(input));
             } catch (IOException e) {
                 throw new CommandFailure(ExitCode.USAGE, "--input " + input + " cannot be read: " + e.getMessage(), e);
             }

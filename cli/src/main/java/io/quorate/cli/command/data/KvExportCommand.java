@@ -2,8 +2,8 @@ package io.quorate.cli.command.data;
 
 import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
-import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.ShardKinds;
@@ -11,11 +11,7 @@ import io.quorate.cli.text.CountedStreams;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.kv.client.MultiMasterClient;
 import io.quorate.topology.ShardDescriptor;
-import io.quorate.wal.io.DurableFiles;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -40,31 +36,23 @@ final class KvExportCommand extends OnOneShard implements Callable<Integer> {
             names = "--save",
             paramLabel = "FILE",
             required = true,
-            converter = Converters.OutputFile.class,
-            description = "The file, which must not exist.")
+            converter = Converters.Destination.class,
+            description = "A new file or a pipe; - is standard output.")
     private Path file;
 
     @Override
     public Integer call() throws IOException {
-        if (Files.exists(file)) {
-            throw new CommandFailure(
-                    ExitCode.REFUSED, "--save: " + file + " exists; an export does not replace an earlier one");
-        }
+        DataFiles.checkExport(output(), file);
         ShardDescriptor found = cluster().find(output()::progress, shard());
         ShardKinds.requireMultiMaster(found, "use 'quorate archive' to back it up");
-        Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "export", ".partial");
         try (QuorateClient client = cluster().client(found)) {
-            long keys;
-            try (OutputStream out = new BufferedOutputStream(
-                    CountedStreams.writing(Files.newOutputStream(partial), ByteProgress.of(output(), "saved")))) {
-                keys = token.apply(MultiMasterClient.of(client.shard(shard()))).export(out);
-            }
-            DurableFiles.syncFile(partial);
-            DurableFiles.move(partial, file.toAbsolutePath());
-            output().print(Map.of("keys", keys), "saved " + Amount.entries(keys) + " to " + file);
+            MultiMasterClient source = token.apply(MultiMasterClient.of(client.shard(shard())));
+            long keys = DataFiles.export(
+                    output(),
+                    file,
+                    out -> source.export(CountedStreams.writing(out, ByteProgress.of(output(), "saved"))));
+            DataFiles.printSaved(output(), file, Map.of("keys", keys), Amount.entries(keys));
             return ExitCode.OK.status();
-        } finally {
-            Files.deleteIfExists(partial);
         }
     }
 }

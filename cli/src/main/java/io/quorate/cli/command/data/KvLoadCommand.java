@@ -4,6 +4,7 @@ import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.ShardKinds;
@@ -18,6 +19,7 @@ import io.quorate.wal.merge.ExportReader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -48,17 +50,38 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
     @Mixin
     private WriteOptions write;
 
-    @Option(names = "--input", paramLabel = "FILE", required = true, description = "What 'kv export' saved.")
+    @Option(
+            names = "--input",
+            paramLabel = "FILE",
+            required = true,
+            converter = Converters.Input.class,
+            description = "What 'kv export' saved; - is standard input. A pipe is copied to a temporary file first.")
     private Path file;
 
     @Override
     public Integer call() throws IOException {
-        Converters.readable(spec, "--input", file);
+        DataFiles.checkInput(spec, "--input", file);
         ShardDescriptor found = cluster().find(output()::progress, shard());
         ShardKinds.requireMultiMaster(found, "use 'quorate restore' to restore an archive");
-        verify();
+        if (!DataFiles.isStream(file)) {
+            return load(found, file);
+        }
+        // The input is read twice.
+        Path copy = Files.createTempFile("quorate-load", ".export");
+        copy.toFile().deleteOnExit();
+        try (InputStream in = DataFiles.openUncompressed(file);
+                OutputStream out = Files.newOutputStream(copy)) {
+            in.transferTo(out);
+            return load(found, copy);
+        } finally {
+            Files.deleteIfExists(copy);
+        }
+    }
+
+    private int load(ShardDescriptor found, Path export) throws IOException {
+        verify(export);
         try (QuorateClient client = cluster().client(found);
-                InputStream in = open()) {
+                InputStream in = open(export)) {
             MultiMasterClient.Loaded loaded =
                     write.apply(MultiMasterClient.of(client.shard(shard()))).load(in);
             Set<String> missing = new TreeSet<>(loaded.missing());
@@ -73,8 +96,8 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
         }
     }
 
-    private void verify() throws IOException {
-        try (InputStream in = open()) {
+    private void verify(Path export) throws IOException {
+        try (InputStream in = open(export)) {
             ExportReader reader = new ExportReader(in);
             long keys = 0;
             while (reader.next().isPresent()) {
@@ -86,8 +109,8 @@ final class KvLoadCommand extends OnOneShard implements Callable<Integer> {
         }
     }
 
-    private InputStream open() throws IOException {
+    private InputStream open(Path export) throws IOException {
         return new BufferedInputStream(
-                CountedStreams.reading(Files.newInputStream(file), ByteProgress.of(output(), "read")));
+                CountedStreams.reading(DataFiles.openUncompressed(export), ByteProgress.of(output(), "read")));
     }
 }

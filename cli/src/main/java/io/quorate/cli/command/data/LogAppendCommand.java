@@ -5,6 +5,7 @@ import io.quorate.cli.command.support.Amount;
 import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ErrorReport;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
@@ -18,7 +19,6 @@ import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import java.io.BufferedInputStream;
-import java.io.FileInputStream;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -59,6 +59,7 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
             names = "--input",
             paramLabel = "FILE",
             required = true,
+            converter = Converters.Input.class,
             description = "What to append; - is standard input.")
     private Path input;
 
@@ -87,20 +88,17 @@ final class LogAppendCommand extends OnOneShard implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        boolean standard = input.toString().equals("-");
-        if (!standard) {
-            Converters.readable(spec, "--input", input);
-        }
+        DataFiles.checkInput(spec, "--input", input);
         checkOptions();
         ShardDescriptor found = cluster().find(output()::progress, shard());
         ShardKinds.requireWritable(found, LogApplication.NAME);
         tally = new AppendTally(skip);
         Optional<CommandFailure> unread = Optional.empty();
         try (BufferedInputStream in = new BufferedInputStream(
-                        standard
-                                ? System.in
+                        DataFiles.isStandard(input)
+                                ? DataFiles.openUncompressed(input)
                                 : CountedStreams.reading(
-                                        new FileInputStream(input.toFile()), ByteProgress.of(output(), "read")),
+                                        DataFiles.openUncompressed(input), ByteProgress.of(output(), "read")),
                         1 << 16);
                 QuorateClient client = cluster().client(found)) {
             append(client.orderedWriter(shard()), entries(in));

@@ -6,6 +6,7 @@ import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.CommandGroup;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Listing;
 import io.quorate.cli.command.support.OnCluster;
@@ -17,14 +18,10 @@ import io.quorate.tables.rows.Rows;
 import io.quorate.tables.rows.TableShards;
 import io.quorate.tables.rows.TableSummary;
 import io.quorate.topology.ShardId;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
-import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -217,29 +214,16 @@ public final class TablesCommand extends CommandGroup {
                 names = "--save",
                 paramLabel = "FILE",
                 required = true,
-                converter = Converters.OutputFile.class,
-                description = "The file, which must not exist.")
+                converter = Converters.Destination.class,
+                description = "A new file or a pipe; - is standard output.")
         private Path file;
 
         @Override
         ExitCode run(Rows rows) throws IOException {
-            if (Files.exists(file)) {
-                throw new CommandFailure(
-                        ExitCode.REFUSED, "--save: " + file + " exists; an export does not replace an earlier one");
-            }
-            Path partial = Files.createTempFile(file.toAbsolutePath().getParent(), "export", ".partial");
-            try {
-                long count;
-                try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(partial), 1 << 16)) {
-                    count = rows.export(table(), out, progress("saved"));
-                }
-                DurableFiles.syncFile(partial);
-                DurableFiles.move(partial, file.toAbsolutePath());
-                output().print(Map.of("rows", count), "saved " + Amount.of(count, "row", "rows") + " to " + file);
-                return ExitCode.OK;
-            } finally {
-                Files.deleteIfExists(partial);
-            }
+            DataFiles.checkExport(output(), file);
+            long count = DataFiles.export(output(), file, out -> rows.export(table(), out, progress("saved")));
+            DataFiles.printSaved(output(), file, Map.of("rows", count), Amount.of(count, "row", "rows"));
+            return ExitCode.OK;
         }
     }
 
@@ -261,24 +245,19 @@ public final class TablesCommand extends CommandGroup {
                 names = "--input",
                 paramLabel = "FILE",
                 required = true,
+                converter = Converters.Input.class,
                 description = "One JSON object on each line; - is standard input.")
         private Path file;
 
         @Override
         public Integer call() throws IOException {
-            if (!isStandardInput()) {
-                Converters.readable(spec, "--input", file);
-            }
+            DataFiles.checkInput(spec, "--input", file);
             return super.call();
-        }
-
-        private boolean isStandardInput() {
-            return file.toString().equals("-");
         }
 
         @Override
         ExitCode run(Rows rows) throws IOException {
-            try (InputStream in = isStandardInput() ? System.in : Files.newInputStream(file)) {
+            try (InputStream in = DataFiles.openUncompressed(file)) {
                 Rows.Imported done = rows.importLines(table(), in, progress("imported"));
                 output().print(
                                 done,

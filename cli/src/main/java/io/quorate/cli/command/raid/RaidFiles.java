@@ -5,6 +5,7 @@ import io.quorate.cli.command.support.ByteProgress;
 import io.quorate.cli.command.support.CommandFailure;
 import io.quorate.cli.command.support.Confirmation;
 import io.quorate.cli.command.support.Converters;
+import io.quorate.cli.command.support.DataFiles;
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.StripeOptions;
 import io.quorate.cli.text.CountedStreams;
@@ -117,15 +118,19 @@ final class RaidFiles {
         @Spec
         private CommandSpec spec;
 
-        @Parameters(index = "2", paramLabel = "FILE", description = "What to write.")
+        @Parameters(
+                index = "2",
+                paramLabel = "FILE",
+                converter = Converters.Input.class,
+                description = "What to write, byte for byte; - is standard input.")
         private Path file;
 
         @Override
         public void run() {
-            Converters.readable(spec, "FILE", file);
+            DataFiles.checkInput(spec, "FILE", file);
             StripedObject written = objects(store -> {
-                try (InputStream content = new BufferedInputStream(Files.newInputStream(file), 1 << 20)) {
-                    return write(store, content, Files.size(file));
+                try (InputStream content = new BufferedInputStream(DataFiles.open(file), 1 << 20)) {
+                    return write(store, content, DataFiles.isStream(file) ? 0 : Files.size(file));
                 }
             });
             print(written, "is written");
@@ -142,13 +147,13 @@ final class RaidFiles {
                 names = "--save",
                 paramLabel = "FILE",
                 required = true,
-                converter = Converters.OutputFile.class,
+                converter = Converters.Destination.class,
                 description = "The output file. An existing one is replaced only after a complete read.")
         private Path file;
 
         @Override
         public void run() {
-            if (file.toString().equals("-")) {
+            if (DataFiles.isStandard(file)) {
                 throw new CommandFailure(
                         ExitCode.USAGE, "--save: name a file; a part of one on standard output looks like a whole");
             }

@@ -395,14 +395,36 @@ public final class Converters {
         }
     }
 
-    /** A file that may be written; {@code -} passes. */
+    /** A file, a pipe, or {@code -} for standard input. */
+    public static final class Input implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String text) {
+            return text.equals("-") ? Path.of(text) : file(text);
+        }
+    }
+
+    /** A file or a pipe that may be written, or {@code -} for standard output. */
+    public static final class Destination implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String text) {
+            Path file = new Input().convert(text);
+            return DataFiles.isStandard(file) || DataFiles.isStream(file) && Files.isWritable(file)
+                    ? file
+                    : new OutputFile().convert(text);
+        }
+    }
+
+    /** A file that may be written. */
     public static final class OutputFile implements ITypeConverter<Path> {
         @Override
         public Path convert(String text) {
             Path file = path(text);
             Path directory = file.toAbsolutePath().getParent();
-            if (!text.equals("-") && (Files.isDirectory(file) || !Files.isWritable(directory))) {
-                throw new TypeConversionException("file " + text + " cannot be written");
+            if (Files.isDirectory(file) || !Files.isWritable(directory)) {
+                throw new TypeConversionException("file " + text + " cannot be written"
+                        + (DataFiles.isStream(file)
+                                ? ": it is a pipe or a device, and this command needs a file"
+                                : ""));
             }
             return file;
         }
@@ -438,6 +460,10 @@ public final class Converters {
     }
 
     private static Path file(String text) {
+        if (text.equals("-")) {
+            throw new TypeConversionException(
+                    "'-' is not standard input or output here; name a file or a directory, or /dev/stdin to read a pipe");
+        }
         ProcessArguments.objectionToFileName(text).ifPresent(objection -> {
             throw new TypeConversionException(objection);
         });
