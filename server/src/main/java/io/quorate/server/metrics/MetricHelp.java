@@ -107,6 +107,8 @@ final class MetricHelp {
             Map.entry("quorate_store_level0_tables", "Tables that were flushed and not yet compacted."),
             Map.entry("quorate_store_compaction_pending_bytes", "What the compactions of the store must rewrite."),
             Map.entry("quorate_store_stall_seconds_total", "Time that writes have waited for flushes and compactions."),
+            Map.entry(
+                    "quorate_handler_failures_total", "Commands that were refused for an exception of their handler."),
             Map.entry("quorate_timers", "Timers that are pending."),
             Map.entry("quorate_slots", "Replication slots of the shard."),
             Map.entry(

@@ -46,6 +46,6 @@ final class Cursors {
     }
 
     private static Refusal foreign() {
-        return new Refusal("the cursor does not belong to this query");
+        return Refusal.of(Refusal.BAD_REQUEST, "the cursor does not belong to this query");
     }
 }

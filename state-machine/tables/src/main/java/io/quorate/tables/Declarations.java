@@ -10,6 +10,7 @@ import java.util.Map;
  * @param codecs knows the version of each added field
  * @param dropped the version that dropped an index
  * @param importsSince the first version that accepts imports
+ * @param options the first version of each of the catalog's options
  */
 record Declarations(
         String name,
@@ -19,13 +20,21 @@ record Declarations(
         Map<Index<?>, Integer> dropped,
         Map<Outbox<?>, Integer> outboxes,
         List<Handler.Declaration<?, ?>> requests,
-        int importsSince) {
+        int importsSince,
+        Map<String, Integer> options) {
 
     Declarations lenient() {
-        return new Declarations(name, codecs.lenient(), tables, indexes, dropped, outboxes, requests, importsSince);
+        return new Declarations(
+                name, codecs.lenient(), tables, indexes, dropped, outboxes, requests, importsSince, options);
     }
 
     boolean hasIndex(Index<?> index, int version) {
         return indexes.get(index) <= version && version < dropped.getOrDefault(index, Integer.MAX_VALUE);
+    }
+
+    List<String> optionsAt(int version) {
+        return options.keySet().stream()
+                .filter(option -> options.get(option) <= version)
+                .toList();
     }
 }

@@ -2,8 +2,10 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.Codec;
 import io.quorate.statemachine.client.ShardClient;
+import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.Reserved.RawRow;
@@ -13,6 +15,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.RejectReason;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -67,6 +70,7 @@ final class Delivery<E extends Record> {
         boolean handingOver;
     }
 
+    private final Schema schema;
     private final Shards shards;
     private final Outbox<E> outbox;
     private final Function<Bytes, E> decoder;
@@ -74,9 +78,11 @@ final class Delivery<E extends Record> {
     private final Map<ShardId, Sweep> sweeps = new HashMap<>();
     private final Set<String> failedKeys = new HashSet<>();
     private Optional<Throwable> failure = Optional.empty();
+    private boolean shapesAgree;
     private volatile boolean stopped;
 
     Delivery(Schema schema, Shards shards, Outbox<E> outbox, Receiver<E> receiver) {
+        this.schema = schema;
         this.shards = shards;
         this.outbox = outbox;
         this.decoder = schema.forClients().events(outbox)::decode;
@@ -99,8 +105,14 @@ final class Delivery<E extends Record> {
                 : new UndeclaredThrowableException(failure.get());
     }
 
-    /** Returns the number of events that were accepted. It throws only if a shard cannot be read. */
+    /** Returns the number of events that were accepted. It throws only if a shard cannot be read, or declares the events differently. */
     long round() {
+        if (!shapesAgree) {
+            checkShapes(shards.queryEach(shard -> CheckedCommands.DESCRIBE).values().stream()
+                    .map(answer -> CheckedCommands.catalogIn(answer.value()))
+                    .max(Comparator.comparingInt(Catalog::version))
+                    .orElseThrow());
+        }
         Map<ShardId, Bytes> cursors = new HashMap<>();
         sweeps.forEach((shard, sweep) -> sweep.after.ifPresent(after -> cursors.put(shard, after)));
         Map<ShardId, Shards.Answer> reads = shards.queryEach(
@@ -130,6 +142,20 @@ final class Delivery<E extends Record> {
             sweep.leftSome = false;
         }
         return accepted.size();
+    }
+
+    /** @throws Refusal if this client would read one field of an event as another */
+    private void checkShapes(Catalog catalog) {
+        Shape own = schema.forClients().events(outbox).shape();
+        for (Catalog.OutboxInfo stored : catalog.outboxes()) {
+            Optional<Refusal> mismatch = stored.name().equals(outbox.name())
+                    ? Handler.mismatch(outbox, own, stored.event())
+                    : Optional.empty();
+            if (mismatch.isPresent()) {
+                throw mismatch.get();
+            }
+        }
+        shapesAgree = catalog.version() >= schema.version();
     }
 
     /** Returns the events that were accepted. A batch that fails is offered again key by key, so that a bad event holds up only its key. */

@@ -3,10 +3,12 @@ package io.quorate.tables;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -44,6 +46,8 @@ final class Handler<Q, R> {
     private final String name;
     private final Codec<Q> requests;
     private final Codec<R> results;
+    private final Shape shapes;
+    private final Bytes encodedShapes;
     private final boolean namesRows;
 
     @SuppressWarnings("unchecked") // The builder's signatures make R the type argument of Request.
@@ -53,6 +57,8 @@ final class Handler<Q, R> {
         this.name = type.getSimpleName();
         this.requests = codecs.of(type);
         this.results = (Codec<R>) codecs.of(Codecs.typeArgument(type, Request.class));
+        this.shapes = ShapedQuery.shapesOf(requests.shape(), results.shape());
+        this.encodedShapes = shapes.encode();
         if (kind() != Kind.QUERY_ALL) {
             KeyFields.checkRoutingField(type, requests.shape());
         }
@@ -98,6 +104,29 @@ final class Handler<Q, R> {
         return out.toBytes();
     }
 
+    /** Adds this client's shapes to an encoded query. */
+    Bytes withShapes(Bytes query) {
+        return new ShapedQuery(encodedShapes, query).encode();
+    }
+
+    /** Returns a refusal if this build and one with the other shapes would read one field as another. */
+    Optional<Refusal> mismatch(Bytes otherShapes) {
+        return otherShapes.equals(encodedShapes) ? Optional.empty() : mismatch(name, Shape.decode(otherShapes), shapes);
+    }
+
+    /** Returns a refusal if this client and the shard's command would read one field as another. */
+    Optional<Refusal> mismatch(Catalog.CommandInfo ofShard) {
+        return mismatch(name, shapes, ShapedQuery.shapesOf(ofShard.request(), ofShard.result()));
+    }
+
+    static Optional<Refusal> mismatch(Object part, Shape ofClient, Shape ofShard) {
+        return ofClient.mismatchWith(ofShard)
+                .map(difference -> Refusal.of(
+                        Refusal.SCHEMA_MISMATCH,
+                        "the client and the shard declare " + part + " differently: " + difference
+                                + "; use a client with the shard's schema, and add fields only at the end"));
+    }
+
     /** Returns the routing key of an encoded request. */
     static Bytes routingKeyOf(Bytes request) {
         TupleReader in = new TupleReader(request);
@@ -122,7 +151,7 @@ final class Handler<Q, R> {
         try {
             return results.encode(result);
         } catch (CodecException e) {
-            throw new Refusal("bad value for the result of " + name + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad value for the result of " + name + ": " + e.getMessage());
         }
     }
 

@@ -65,6 +65,11 @@ public final class Index<R extends Record> {
         return fields.hasEmptyOptional(row) ? Optional.empty() : Optional.of(fields.keyOf(prefix, row));
     }
 
+    /** Returns the group of the values in a row's bytes. It differs from {@link #groupOf} if the row's constructor changes them. */
+    Bytes storedGroupOf(Bytes row) {
+        return fields.storedKeyOf(prefix, row);
+    }
+
     Catalog.IndexInfo info() {
         return new Catalog.IndexInfo(name, table.name(), fields.names(), unique);
     }

@@ -44,8 +44,10 @@ final class IndexEntries {
 
     static void checkUnique(StateView view, Index<?> index, Bytes group) {
         if (index.unique && hasAtLeast(view, group, 1)) {
-            throw new Refusal("the unique " + index + " already has the values "
-                    + text(StoreKeys.tail(group, index.prefix.length())));
+            throw Refusal.of(
+                    Refusal.DUPLICATE_VALUE,
+                    "the unique " + index + " already has the values "
+                            + text(StoreKeys.tail(group, index.prefix.length())));
         }
     }
 

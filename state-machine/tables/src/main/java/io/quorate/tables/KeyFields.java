@@ -72,6 +72,13 @@ final class KeyFields<R> {
         return out.toBytes();
     }
 
+    /** Does what {@link #keyOf} does with the values in a row's bytes, which its constructor has not seen. */
+    Bytes storedKeyOf(Bytes prefix, Bytes row) {
+        TupleWriter out = new TupleWriter().raw(prefix);
+        projection.copy(out, row);
+        return out.toBytes();
+    }
+
     boolean hasEmptyOptional(R row) {
         for (int i = 0; i < names.size(); i++) {
             if (projection.get(row, i) instanceof Optional<?> optional && optional.isEmpty()) {
@@ -89,15 +96,17 @@ final class KeyFields<R> {
         Class<?> expected = classes.get(field);
         Object widened = expected == Long.class && value instanceof Integer small ? Long.valueOf(small) : value;
         if (!expected.isInstance(widened)) {
-            throw new IllegalArgumentException("the field " + names.get(field) + " of " + owner + " needs a "
-                    + expected.getSimpleName() + ", and not " + value);
+            throw new IllegalArgumentException("the field " + names.get(field) + " of " + owner
+                    + (expected.getSimpleName().matches("[AEIO].*") ? " needs an " : " needs a ")
+                    + expected.getSimpleName() + ", and not "
+                    + (value == null ? "null" : "the " + value.getClass().getSimpleName() + " " + value));
         }
         boolean optional = projection.shape().fields().get(field).shape() instanceof Shape.OptionalOf;
         TupleWriter out = new TupleWriter().raw(prefix);
         try {
             projection.writeValue(out, field, optional ? Optional.of(widened) : widened);
         } catch (CodecException e) {
-            throw new Refusal("bad value for " + owner + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad value for " + owner + ": " + e.getMessage());
         }
         return out.toBytes();
     }

@@ -61,8 +61,14 @@ final class Layout {
             }
         });
         List<Catalog.IndexInfo> indexInfos = indexes.stream().map(Index::info).toList();
-        this.catalog =
-                new Catalog(version, tableInfos, indexInfos, outboxInfos, commands, declared.importsSince() <= version);
+        this.catalog = new Catalog(
+                version,
+                tableInfos,
+                indexInfos,
+                outboxInfos,
+                commands,
+                declared.importsSince() <= version,
+                declared.optionsAt(version));
         this.head = StoredCatalog.headOf(catalog);
     }
 
@@ -98,6 +104,11 @@ final class Layout {
 
     Catalog catalog() {
         return catalog;
+    }
+
+    /** @param option a constant of {@link Catalog} */
+    boolean has(String option) {
+        return catalog.options().contains(option);
     }
 
     /** The value of {@link StoreKeys#HEAD} in a shard that has this catalog. */
@@ -158,11 +169,12 @@ final class Layout {
 
     /** Finds a command or a timer. What else the name may be must not show, because older builds do not know that. */
     Handler<?, ?> command(String name) {
-        Handler<?, ?> handler = handlers.get(name);
-        if (handler == null || handler.kind().isQuery() || handler.since() > version) {
-            throw unknown("command", name);
-        }
-        return handler;
+        return findCommand(name).orElseThrow(() -> unknown("command", name));
+    }
+
+    Optional<Handler<?, ?>> findCommand(String name) {
+        return Optional.<Handler<?, ?>>ofNullable(handlers.get(name))
+                .filter(handler -> !handler.kind().isQuery() && handler.since() <= version);
     }
 
     Handler<?, ?> query(String name) {
@@ -178,7 +190,7 @@ final class Layout {
     }
 
     IllegalStateException lacks(Object part) {
-        return new IllegalStateException(
+        return new MustHaltException(
                 "a handler has used " + part + ", which version " + version + " does not have; check version() first");
     }
 

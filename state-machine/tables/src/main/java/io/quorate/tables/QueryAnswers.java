@@ -14,10 +14,10 @@ final class QueryAnswers {
         return StoreKeys.join(ACCEPTED, result);
     }
 
-    static Bytes of(Refusal refusal) {
+    static Bytes of(Refusal refusal, boolean libraryCodes) {
         return new TupleWriter()
                 .bool(false)
-                .bytes(Bytes.utf8(refusal.getMessage()))
+                .bytes(Bytes.utf8(refusal.encode(libraryCodes)))
                 .toBytes();
     }
 
@@ -25,7 +25,7 @@ final class QueryAnswers {
     static Bytes result(Bytes answer) {
         TupleReader in = new TupleReader(answer);
         if (!in.bool()) {
-            throw new Refusal(in.bytes().utf8());
+            throw Refusal.decode(in.bytes().utf8());
         }
         return in.rest();
     }

@@ -56,7 +56,9 @@ public sealed class Reads permits Writes {
         keys.ifPresent(use -> use.note(() -> routingKey, false));
         boolean owned = view.owns(routingKey);
         if (!owned && keys.isPresent()) {
-            throw new Refusal("the key " + CodecException.quote(routingKey.utf8()) + " belongs to another shard");
+            throw Refusal.of(
+                    Refusal.WRONG_SHARD,
+                    "the key " + CodecException.quote(routingKey.utf8()) + " belongs to another shard");
         }
         return owned;
     }
@@ -123,8 +125,7 @@ public sealed class Reads permits Writes {
         StoredTable<R> stored = layout.table(range.table);
         Span span = after.map(cursor -> Cursors.rest(range.span, cursor)).orElse(range.span);
         RawPage raw = span.page(view, limit, (key, value) -> load(range, key, value)
-                .orElseThrow(
-                        () -> new IllegalStateException("an entry of " + range.index.orElseThrow() + " has no row")));
+                .orElseThrow(() -> new MustHaltException("an entry of " + range.index.orElseThrow() + " has no row")));
         raw.rows().forEach(row -> noteRow(range, StoreKeys.join(span.prefix(), row.key())));
         return Page.of(
                 raw.rows().stream().map(row -> stored.decode(row.row())).toList(),
@@ -156,7 +157,7 @@ public sealed class Reads permits Writes {
 
     final void checkReady(Range<?> range) {
         range.index.flatMap(this::obstacle).ifPresent(reason -> {
-            throw new Refusal(range.index.get() + " is not ready: " + reason);
+            throw Refusal.of(Refusal.INDEX_NOT_READY, range.index.get() + " is not ready: " + reason);
         });
     }
 

@@ -1,18 +1,93 @@
 package io.quorate.tables;
 
+import io.quorate.tables.codec.CodecException;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * A request was refused, and has changed nothing. A handler throws this to undo its writes, timers and events, and {@link TableClient}
- * throws it to the caller with the same message. Any other exception from a command's handler halts the replica.
+ * throws it to the caller with the same message and code. Any other exception from a command's handler halts the replica, unless the schema
+ * {@linkplain Schema.Builder#refuseOnException refuses on exceptions}.
  *
- * <p>The message is a command's result, so it must be the same on every replica.
+ * <p>The message is a command's result, so it must be the same on every replica. A caller other than a {@code TableClient} finds the code at
+ * its end, as in {@code the balance is 5 [code: no-funds]}.
  */
 public final class Refusal extends RuntimeException {
+    /** An insert has met a row with its key. */
+    public static final String DUPLICATE_KEY = "duplicate-key";
+
+    /** Another row has the same values in a unique index. */
+    public static final String DUPLICATE_VALUE = "duplicate-value";
+
+    /** The request needs an index that cannot be read yet, and may succeed later. */
+    public static final String INDEX_NOT_READY = "index-not-ready";
+
+    /** A key belongs to another shard. */
+    public static final String WRONG_SHARD = "wrong-shard";
+
+    /** A key, row, event, timer or result cannot be stored. */
+    public static final String BAD_VALUE = "bad-value";
+
+    /** A request cannot be decoded, or has a bad cursor or limit. */
+    public static final String BAD_REQUEST = "bad-request";
+
+    /** The client and the shard declare the request or its result with different fields. */
+    public static final String SCHEMA_MISMATCH = "schema-mismatch";
+
+    /** The handler has thrown another exception, which the nodes have logged. */
+    public static final String HANDLER_FAILED = "handler-failed";
+
     private static final long serialVersionUID = 1;
+    private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9-]{0,63}");
+    private static final Pattern CODE_AT_END = Pattern.compile(" \\[code: (" + CODE + ")]\\z");
+
+    /** Null if there is none, because an {@code Optional} is not serializable. */
+    private final String code;
+
+    private final boolean fromLibrary;
 
     public Refusal(String reason) {
+        this(null, reason, false);
+    }
+
+    /** @param code for programs to decide on: up to 64 lower-case letters, digits and dashes, of which the first is a letter */
+    public Refusal(String code, String reason) {
+        this(code, reason, false);
+        if (!CODE.matcher(code).matches()) {
+            throw new IllegalArgumentException("the code " + CodecException.quote(code)
+                    + " must be up to 64 lower-case letters, digits and dashes, and begin with a letter");
+        }
+    }
+
+    private Refusal(String code, String reason, boolean fromLibrary) {
         super(Objects.requireNonNull(reason, "reason"));
+        this.code = code;
+        this.fromLibrary = fromLibrary;
+    }
+
+    /** Returns one of the library's own refusals. */
+    static Refusal of(String code, String reason) {
+        return new Refusal(code, reason, true);
+    }
+
+    /**
+     * Returns the code that the handler gave, or one of this class's constants. When the library refuses a command, its caller gets the code
+     * only if the schema has {@link Schema.Builder#refusalCodes}.
+     */
+    public Optional<String> code() {
+        return Optional.ofNullable(code);
+    }
+
+    /** Returns the text that a shard answers with. Clients of 0.7 know the library's refusals by their texts, so those gain no code unasked. */
+    String encode(boolean libraryCodes) {
+        return code == null || fromLibrary && !libraryCodes ? getMessage() : getMessage() + " [code: " + code + "]";
+    }
+
+    static Refusal decode(String answer) {
+        Matcher end = CODE_AT_END.matcher(answer);
+        return end.find() ? new Refusal(end.group(1), answer.substring(0, end.start())) : new Refusal(answer);
     }
 
     /** Returns the message of a failure or, if a record's constructor has caused it with a refusal, that of the refusal. */

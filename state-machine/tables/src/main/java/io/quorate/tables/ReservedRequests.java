@@ -13,7 +13,9 @@ import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Answers the {@link Reserved} requests. Each method throws {@link CodecException} or {@link Refusal} for a bad one. */
@@ -31,6 +33,8 @@ final class ReservedRequests {
                             .toList()));
         } else if (query instanceof Reserved.CountEvents) {
             return Reserved.Pending.CODEC.encode(new Reserved.Pending(Backlogs.of(layout, view, times)));
+        } else if (query instanceof Reserved.Place place) {
+            return Reserved.Placed.CODEC.encode(place(layout.table(place.table()), place.rows()));
         } else if (query instanceof Reserved.ReadRows read) {
             Bytes prefix = layout.table(read.table()).table().prefix;
             Bytes start = StoreKeys.join(prefix, read.keyPrefix());
@@ -75,6 +79,23 @@ final class ReservedRequests {
         Reserved.Insert insert = (Reserved.Insert) command;
         Revisions.beforeImport(layout.table(insert.table()).table(), entry, transaction);
         return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), transaction));
+    }
+
+    private static <R extends Record> Reserved.Placed place(StoredTable<R> stored, List<Bytes> rows) {
+        KeyFields<R> key = stored.table().fields;
+        Map<Integer, Bytes> changed = new HashMap<>();
+        for (int i = 0; i < rows.size(); i++) {
+            try {
+                Bytes routingKey =
+                        RoutingKeys.of(key.keyOf(Bytes.EMPTY, stored.rows().decode(rows.get(i))), 0);
+                if (!routingKey.equals(RoutingKeys.of(key.storedKeyOf(Bytes.EMPTY, rows.get(i)), 0))) {
+                    changed.put(i, routingKey);
+                }
+            } catch (CodecException bad) {
+                continue; // The insert will name the problem.
+            }
+        }
+        return new Reserved.Placed(changed);
     }
 
     private static <R extends Record> Inserted insert(

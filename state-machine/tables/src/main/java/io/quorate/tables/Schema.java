@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
@@ -95,7 +96,7 @@ public final class Schema {
      * @throws IllegalArgumentException if the request is of another schema, or holds a null
      */
     public Bytes encode(Request<?> request) {
-        return newest().handler(request).encode(request);
+        return forClients.handler(request).encode(request);
     }
 
     /**
@@ -173,6 +174,7 @@ public final class Schema {
         private final Map<Index<?>, Integer> dropped = new HashMap<>();
         private final Map<Outbox<?>, Integer> outboxes = new HashMap<>();
         private final List<Handler.Declaration<?, ?>> requests = new ArrayList<>();
+        private final Map<String, Integer> options = new HashMap<>();
         private Codecs codecs = Codecs.NEWEST;
         private int version = 1;
         private int oldestVersion = 1;
@@ -256,6 +258,27 @@ public final class Schema {
             return this;
         }
 
+        /**
+         * Makes a {@code RuntimeException} of a command's or a timer's handler undo that command, instead of halting the replica. The caller
+         * gets a {@link Refusal} with the code {@link Refusal#HANDLER_FAILED}. Each node logs the exception, and counts it in the metric {@code
+         * quorate_handler_failures_total}. An {@code Error}, a failure of the store and a row that cannot be read still halt the replica.
+         *
+         * <p>The refusal is part of the shard's history, so fix such a bug as you change any rule: only for a new {@link Reads#version}.
+         */
+        public Builder refuseOnException() {
+            options.putIfAbsent(Catalog.REFUSE_ON_EXCEPTION, version);
+            return this;
+        }
+
+        /**
+         * Sends the {@linkplain Refusal#code codes} of the library's own refusals to the callers of commands. That appends the code to the text
+         * which clients of 0.7, HTTP and the command line get. A handler's own codes, and those of queries, need no declaration.
+         */
+        public Builder refusalCodes() {
+            options.putIfAbsent(Catalog.REFUSAL_CODES, version);
+            return this;
+        }
+
         /** Adds a request that changes rows. See {@link Writes} for what its handler may do. */
         public <R, Q extends Record & Request<R>> Builder command(Class<Q> type, BiFunction<Q, Writes, R> handler) {
             return writer(type, Kind.COMMAND, handler);
@@ -320,7 +343,8 @@ public final class Schema {
                     Map.copyOf(dropped),
                     Map.copyOf(outboxes),
                     List.copyOf(requests),
-                    importsSince);
+                    importsSince,
+                    Map.copyOf(options));
             return new Schema(declared, oldestVersion, version);
         }
 

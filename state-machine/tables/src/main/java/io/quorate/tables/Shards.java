@@ -36,10 +36,15 @@ interface Shards {
 
     /** Decodes a command's result, or throws what {@link TableClient#call(Request)} describes. */
     static <R> R result(ShardClient shard, AppendOutcome outcome, Codec<R> results) {
-        if (outcome instanceof AppendOutcome.Committed done && done.result().refused()) {
-            throw new Refusal(done.result().value().utf8());
-        }
+        checkAccepted(outcome);
         return TypedShard.of(shard, results, results).resultOf(outcome);
+    }
+
+    /** @throws Refusal if the outcome is one */
+    static void checkAccepted(AppendOutcome outcome) {
+        if (outcome instanceof AppendOutcome.Committed done && done.result().refused()) {
+            throw Refusal.decode(done.result().value().utf8());
+        }
     }
 
     /** One shard. */

@@ -83,7 +83,9 @@ record Span(Bytes prefix, int indexFields, Bytes from, Bytes to, boolean descend
      */
     RawPage page(StateView view, int limit, BinaryOperator<Bytes> load) {
         if (limit < 1 || limit > MAX_PAGE_ROWS) {
-            throw new Refusal("the limit of a page is " + limit + ", and must be from 1 to " + MAX_PAGE_ROWS);
+            throw Refusal.of(
+                    Refusal.BAD_REQUEST,
+                    "the limit of a page is " + limit + ", and must be from 1 to " + MAX_PAGE_ROWS);
         }
         class Collector implements StateView.Visitor {
             final List<RawRow> rows = new ArrayList<>();

@@ -4,9 +4,11 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A table as one version stores it. Every change of a row passes through here, so that the row's entries and timer change with it.
@@ -21,7 +23,7 @@ record StoredTable<R extends Record>(
         try {
             return rows.encode(row);
         } catch (CodecException e) {
-            throw new Refusal("bad value for " + table + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad value for " + table + ": " + e.getMessage());
         }
     }
 
@@ -30,7 +32,7 @@ record StoredTable<R extends Record>(
         try {
             return rows.decode(value);
         } catch (CodecException e) {
-            throw new IllegalStateException(
+            throw new MustHaltException(
                     "a row of " + table + " cannot be read: " + Refusal.reasonOf(e) + ". Start a build whose "
                             + table.rowType.getSimpleName()
                             + " accepts every stored row, also one in which an added field is empty or zero",
@@ -38,20 +40,71 @@ record StoredTable<R extends Record>(
         }
     }
 
-    /** @throws Refusal before it writes, if a unique index has the row's values for another row */
+    /** @throws Refusal before it writes, if a unique index has the row's values for another row, or the row would not be found again */
     void put(StateTransaction transaction, Bytes key, R row, Bytes value) {
+        if (distrustsConstructors(transaction)) {
+            checkFoundAgain(transaction, key, row, value);
+        }
         if (!indexes.isEmpty()) {
             reindex(transaction, key, row);
         }
         transaction.put(key, value);
     }
 
+    /** Release 0.7 assumes that no constructor changes a value, and its replicas must write the same rows. */
+    private static boolean distrustsConstructors(StateTransaction transaction) {
+        return transaction.featureLevel() >= VersionSupport.OUTCOMES;
+    }
+
+    /** A constructor runs again at each read. It may normalize a value, but a second run must not change a key. */
+    private void checkFoundAgain(StateTransaction transaction, Bytes key, R row, Bytes value) {
+        R again;
+        try {
+            again = rows.decode(value);
+        } catch (CodecException e) {
+            throw stranded(table.rowType, "rejects the row as it would be stored: " + Refusal.reasonOf(e));
+        }
+        if (!table.fields.keyOf(table.prefix, again).equals(key)) {
+            throw stranded(table.rowType, "changes the key " + table.fields.names() + " each time the row is read");
+        } else if (!table.canName(key) && transaction.get(key).isEmpty()) {
+            throw stranded(table.keyType, "changes or rejects the row's key; give both records the same rule");
+        }
+        for (Index<R> index : indexes) {
+            if (!index.groupOf(again).equals(index.groupOf(row))) {
+                throw stranded(table.rowType, "changes the fields of " + index + " each time the row is read");
+            }
+        }
+    }
+
+    private Refusal stranded(Class<?> type, String problem) {
+        String owner = type == table.rowType ? "row" : "key";
+        return Refusal.of(Refusal.BAD_VALUE, "bad value for " + table + ": the " + owner + "'s constructor " + problem);
+    }
+
+    /** Returns the group in which a stored row has its entry. An earlier build's constructor may have left values that this one changes. */
+    private Optional<Bytes> groupOfEntry(
+            StateTransaction transaction, Index<R> index, R row, Bytes value, Bytes rowKey) {
+        Optional<Bytes> group = index.groupOf(row);
+        if (!distrustsConstructors(transaction)) {
+            return group;
+        }
+        Bytes stored = index.storedGroupOf(value);
+        if (group.equals(Optional.of(stored))) {
+            return group;
+        }
+        return Stream.concat(Stream.of(stored), group.stream())
+                .filter(each -> transaction.get(StoreKeys.join(each, rowKey)).isPresent())
+                .findFirst();
+    }
+
     private void reindex(StateTransaction transaction, Bytes key, R row) {
-        Optional<R> old = transaction.get(key).map(this::decode);
+        Optional<Bytes> oldValue = transaction.get(key);
+        Optional<R> old = oldValue.map(this::decode);
         Bytes rowKey = StoreKeys.tail(key, table.prefix.length());
         List<Runnable> changes = new ArrayList<>();
         for (Index<R> index : indexes) {
-            Optional<Bytes> before = old.flatMap(index::groupOf);
+            Optional<Bytes> before =
+                    old.flatMap(oldRow -> groupOfEntry(transaction, index, oldRow, oldValue.get(), rowKey));
             Optional<Bytes> after = index.groupOf(row);
             if (!before.equals(after)) {
                 after.ifPresent(group -> IndexEntries.checkUnique(transaction, index, group));
@@ -67,7 +120,8 @@ record StoredTable<R extends Record>(
             R row = decode(value);
             Bytes rowKey = StoreKeys.tail(key, table.prefix.length());
             for (Index<R> index : indexes) {
-                index.groupOf(row).ifPresent(group -> IndexEntries.remove(transaction, index, group, rowKey));
+                groupOfEntry(transaction, index, row, value, rowKey)
+                        .ifPresent(group -> IndexEntries.remove(transaction, index, group, rowKey));
             }
         }
         if (timers) {

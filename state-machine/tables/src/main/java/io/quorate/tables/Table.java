@@ -95,9 +95,19 @@ public final class Table<K extends Record, R extends Record> {
         try {
             keys.write(out, keyType.cast(key));
         } catch (CodecException e) {
-            throw new Refusal("bad key for " + this + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad key for " + this + ": " + e.getMessage());
         }
         return out.toBytes();
+    }
+
+    /** Whether the key's class can name a stored key, which it cannot if its constructor changes or rejects those values. */
+    boolean canName(Bytes storeKey) {
+        try {
+            return storeKey(keys.decode(StoreKeys.tail(storeKey, prefix.length())))
+                    .equals(storeKey);
+        } catch (CodecException rejected) {
+            return false;
+        }
     }
 
     @Override

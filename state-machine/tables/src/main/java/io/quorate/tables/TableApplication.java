@@ -7,9 +7,11 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
+import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -112,13 +115,17 @@ public class TableApplication implements Application, Inspectable {
         try {
             command = prepare(layout, entry, transaction);
         } catch (CodecException malformed) {
-            return ApplyResult.refusal(malformed.getMessage());
+            return refusal(layout, Refusal.of(Refusal.BAD_REQUEST, malformed.getMessage()));
         }
         try {
             return ApplyResult.of(command.get());
         } catch (Refusal refusal) {
-            return ApplyResult.refusal(refusal.getMessage());
+            return refusal(layout, refusal);
         }
+    }
+
+    private static ApplyResult refusal(Layout layout, Refusal refusal) {
+        return ApplyResult.refusal(refusal.encode(layout.has(Catalog.REFUSAL_CODES)));
     }
 
     /** Decodes a command without running it. */
@@ -133,8 +140,11 @@ public class TableApplication implements Application, Inspectable {
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
         Request<?> request = handler.decode(in);
-        return () -> handler.run(
-                request, new Writes(layout, entry, transaction, keyUse(handler, command, request), emitTimes));
+        Function<StateTransaction, Bytes> run = state ->
+                handler.run(request, new Writes(layout, entry, state, keyUse(handler, command, request), emitTimes));
+        return layout.has(Catalog.REFUSE_ON_EXCEPTION)
+                ? () -> HandlerFailures.contain(handler.name(), transaction, run)
+                : () -> run.apply(transaction);
     }
 
     @Override
@@ -167,6 +177,19 @@ public class TableApplication implements Application, Inspectable {
 
     @Override
     public final Bytes query(Bytes query, StateView view) {
+        Optional<ShapedQuery> shaped = ShapedQuery.decode(query);
+        if (shaped.isEmpty()) {
+            return answer(query, view, false);
+        }
+        Bytes inner = shaped.get().query();
+        return schema.newest()
+                .query(requestName(new TupleReader(inner)))
+                .mismatch(shaped.get().shapes())
+                .map(refusal -> QueryAnswers.of(refusal, true))
+                .orElseGet(() -> answer(inner, view, true));
+    }
+
+    private Bytes answer(Bytes query, StateView view, boolean libraryCodes) {
         Optional<Layout> stored = StoredCatalog.read(schema, view);
         // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
@@ -187,7 +210,7 @@ public class TableApplication implements Application, Inspectable {
         try {
             return QueryAnswers.of(handler.run(request, new Reads(layout, view, stored.isEmpty(), keys)));
         } catch (Refusal refusal) {
-            return QueryAnswers.of(refusal);
+            return QueryAnswers.of(refusal, libraryCodes);
         }
     }
 
@@ -212,7 +235,7 @@ public class TableApplication implements Application, Inspectable {
 
     @Override
     public final List<Bytes> routingKeysOfQuery(Bytes query) {
-        return routingKeys(query, true);
+        return routingKeys(ShapedQuery.decode(query).map(ShapedQuery::query).orElse(query), true);
     }
 
     private List<Bytes> routingKeys(Bytes request, boolean query) {

@@ -22,13 +22,15 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Sends the requests of a {@link Schema} to a route or a shard, and delivers its events. Immutable and thread-safe. It has nothing to close.
+ * Sends the requests of a {@link Schema} to a route or a shard, and delivers its events. Thread-safe. It has nothing to close.
+ * It reads the shard's catalog before its first command, so keep it instead of creating one for each call.
  *
  * <pre>{@code
  * TableClient orders = TableClient.of(Orders.SCHEMA, Router.open(client, "orders"));
@@ -38,10 +40,21 @@ import java.util.function.UnaryOperator;
 public final class TableClient {
     private final Schema schema;
     private final Shards shards;
+    private final CheckedCommands commands;
     private final ReadConsistency consistency;
     private final ReadPreference preference;
 
     private TableClient(Schema schema, Shards shards, ReadConsistency consistency, ReadPreference preference) {
+        this(schema, shards, new CheckedCommands(schema), consistency, preference);
+    }
+
+    private TableClient(
+            Schema schema,
+            Shards shards,
+            CheckedCommands commands,
+            ReadConsistency consistency,
+            ReadPreference preference) {
+        this.commands = commands;
         this.schema = Objects.requireNonNull(schema, "schema");
         this.shards = shards;
         this.consistency = Objects.requireNonNull(consistency, "consistency");
@@ -76,57 +89,57 @@ public final class TableClient {
      * on all shards of a route stays linearizable.
      */
     public TableClient withReads(ReadConsistency newConsistency, ReadPreference newPreference) {
-        return new TableClient(schema, shards, newConsistency, newPreference);
+        return new TableClient(schema, shards, commands, newConsistency, newPreference);
     }
 
     /**
      * Sends a command or a query, and waits for its result.
      *
-     * @throws Refusal if the handler has refused it
-     * @throws TypedShard.NoResultException if a command was rejected, or its outcome is unknown. The exception's {@code outcome()} says which
+     * @throws Refusal if the handler has refused it, or the shard declares the request or its result with other fields
+     * @throws TypedShard.NoResultException if a command was rejected, its outcome is unknown, or it is committed but a synchronous standby has
+     *     not confirmed it. The exception's {@code outcome()} says which
      * @throws io.quorate.wal.log.ReadUnavailableException if no replica answers a query in time
      * @throws IllegalArgumentException if the request cannot be encoded, or a query is unknown to the shard or fails there
      */
     public <R> R call(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return call.merged(shards.queryAllAndWait(call.bytes, consistency, preference));
+            return call.merged(call.askAndWait(query -> shards.queryAllAndWait(query, consistency, preference)));
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
-                ? call.answer(shard.queryAndWait(call.bytes, consistency, preference))
-                : call.result(shard, shard.appendAndWait(call.bytes));
+                ? call.answer(call.askAndWait(query -> shard.queryAndWait(query, consistency, preference)))
+                : call.appendAndWait(shard);
     }
 
     /**
      * Sends a command that takes effect once, however often any client repeats it with this key. A repeat gets the first result, so this is
-     * how to try again after an unknown outcome. See {@link ShardClient#idempotent}.
+     * how to try again after an unknown outcome. A refusal for an index that is not ready does not count as the first result. See {@link ShardClient#idempotent}.
      *
      * @throws IllegalArgumentException if the request is a query
      */
     public <R> R call(Request<R> command, IdempotencyKey key) {
         Call<R> call = prepareCommand(command);
-        ShardClient shard = call.shard().idempotent(key);
-        return call.result(shard, shard.appendAndWait(call.bytes));
+        return call.appendAndWait(call.shard().idempotent(key));
     }
 
     /** Sends a request without waiting. The future fails with the exceptions of {@link #call(Request)}, and completes on the client's thread. */
     public <R> CompletableFuture<R> callAsync(Request<R> request) {
         Call<R> call = prepare(request);
         if (call.handler.kind() == Kind.QUERY_ALL) {
-            return shards.queryAll(call.bytes, consistency, preference).thenApply(call::merged);
+            return call.ask(query -> shards.queryAll(query, consistency, preference))
+                    .thenApply(call::merged);
         }
         ShardClient shard = call.shard();
         return call.handler.kind() == Kind.QUERY
-                ? shard.query(call.bytes, consistency, preference).thenApply(call::answer)
-                : shard.append(call.bytes).thenApply(outcome -> call.result(shard, outcome));
+                ? call.ask(query -> shard.query(query, consistency, preference)).thenApply(call::answer)
+                : call.append(shard);
     }
 
     /** Sends a command as {@link #call(Request, IdempotencyKey)} does, without waiting. */
     public <R> CompletableFuture<R> callAsync(Request<R> command, IdempotencyKey key) {
         Call<R> call = prepareCommand(command);
-        ShardClient shard = call.shard().idempotent(key);
-        return shard.append(call.bytes).thenApply(outcome -> call.result(shard, outcome));
+        return call.append(call.shard().idempotent(key));
     }
 
     /**
@@ -231,8 +244,36 @@ public final class TableClient {
             return shards.at(() -> schema.routingKeys(Handler.routingKeyOf(bytes), request));
         }
 
+        R appendAndWait(ShardClient shard) {
+            return result(shard, commands.appendAndWait(handler, shard, bytes));
+        }
+
+        CompletableFuture<R> append(ShardClient shard) {
+            return commands.append(handler, shard, bytes).thenApply(outcome -> result(shard, outcome));
+        }
+
         R result(ShardClient shard, AppendOutcome outcome) {
-            return Shards.result(shard, outcome, Codec.of(handler.results()::encode, handler.results()::decode));
+            Codec<R> results = Codec.of(handler.results()::encode, handler.results()::decode);
+            Shards.checkAccepted(outcome);
+            return TypedShard.of(shard, results, results).confirmedResultOf(outcome);
+        }
+
+        /** Sends the query with its shapes. A node of 0.7 rejects that, so a rejected query is sent again without them. */
+        <T> T askAndWait(Function<Bytes, T> send) {
+            try {
+                return send.apply(handler.withShapes(bytes));
+            } catch (IllegalArgumentException rejected) {
+                return send.apply(bytes);
+            }
+        }
+
+        <T> CompletableFuture<T> ask(Function<Bytes, CompletableFuture<T>> send) {
+            return send.apply(handler.withShapes(bytes)).exceptionallyCompose(failure -> {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                return cause instanceof IllegalArgumentException
+                        ? send.apply(bytes)
+                        : CompletableFuture.failedFuture(cause);
+            });
         }
 
         R answer(QueryResult answer) {

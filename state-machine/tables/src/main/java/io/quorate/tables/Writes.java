@@ -65,7 +65,7 @@ public final class Writes extends Reads {
         Bytes key = table.fields.keyOf(table.prefix, row);
         ownedRoutingKey(key, table.prefix);
         if (!replaces && transaction.get(key).isPresent()) {
-            throw new Refusal(table + " already has a row with this key");
+            throw Refusal.of(Refusal.DUPLICATE_KEY, table + " already has a row with this key");
         }
         stored.put(transaction, key, row, value);
         return row;
@@ -98,14 +98,15 @@ public final class Writes extends Reads {
         Bytes routingKey = ownedRoutingKey(id, table.prefix);
         Bytes command = encoded("timer " + handler.name(), () -> handler.encode(request));
         if (transaction.get(id).isEmpty()) {
-            throw new Refusal("a timer needs its row in " + table);
+            throw Refusal.of(Refusal.BAD_VALUE, "a timer needs its row in " + table);
         } else if (!Handler.routingKeyOf(command).equals(routingKey)) {
-            throw new Refusal(
+            throw Refusal.of(
+                    Refusal.BAD_VALUE,
                     "the first field of " + handler.name() + " must be the routing key of its row in " + table);
         } else if (delay.compareTo(LONGEST_DELAY) > 0) {
-            throw new Refusal("the delay of a timer exceeds " + LONGEST_DELAY.toDays() + " days");
+            throw Refusal.of(Refusal.BAD_VALUE, "the delay of a timer exceeds " + LONGEST_DELAY.toDays() + " days");
         } else if ((long) id.length() + command.length() + routingKey.length() > Timers.MAX_BYTES) {
-            throw new Refusal("a timer and its key exceed " + Timers.MAX_BYTES + " bytes");
+            throw Refusal.of(Refusal.BAD_VALUE, "a timer and its key exceed " + Timers.MAX_BYTES + " bytes");
         }
         long delayMillis = delay.isNegative() ? 0 : delay.plusNanos(999_999).toMillis();
         transaction.timers().schedule(id, entry.timestampMillis() + delayMillis, command, routingKey);
@@ -165,7 +166,8 @@ public final class Writes extends Reads {
         try {
             checkReady(range);
         } catch (Refusal unready) {
-            // A client can try again, but a timer would be lost.
+            // A client tries again with the same idempotency key, and a timer would be lost.
+            transaction.forgetKeyIfRefused();
             transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);
             throw unready;
         }
@@ -189,7 +191,7 @@ public final class Writes extends Reads {
         try {
             return encoder.get();
         } catch (CodecException e) {
-            throw new Refusal("bad value for " + target + ": " + e.getMessage());
+            throw Refusal.of(Refusal.BAD_VALUE, "bad value for " + target + ": " + e.getMessage());
         }
     }
 }

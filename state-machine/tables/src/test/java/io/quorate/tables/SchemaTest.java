@@ -64,7 +64,7 @@ class SchemaTest {
 
     @Test
     void aBadRangeIsNamed() {
-        assertRejected(() -> ACCOUNTS.where("7"), "the field id of table accounts needs a Long");
+        assertRejected(() -> ACCOUNTS.where("7"), "the field id of table accounts needs a Long, and not the String 7");
         assertRejected(() -> ACCOUNTS.where(7).from(1), "table accounts is ordered only by [id]");
     }
 

@@ -65,6 +65,16 @@ final class GuardedTransaction implements StateTransaction, Timers {
     }
 
     @Override
+    public void reportFailure(RuntimeException failure) {
+        checked("reportFailure").reportFailure(failure);
+    }
+
+    @Override
+    public void forgetKeyIfRefused() {
+        checked("forgetKeyIfRefused").forgetKeyIfRefused();
+    }
+
+    @Override
     public void put(Bytes key, Bytes value) {
         checked("put").put(key, value);
     }

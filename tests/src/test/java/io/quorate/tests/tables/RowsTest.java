@@ -12,10 +12,14 @@ import io.quorate.tables.rows.RowsException;
 import io.quorate.tables.rows.RowsException.Reason;
 import io.quorate.tables.rows.TableShards;
 import io.quorate.tables.rows.TableSummary;
+import io.quorate.tables.wire.Reserved.Inserted;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -24,8 +28,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -41,6 +47,7 @@ class RowsTest {
             if (number < 0) {
                 throw new IllegalArgumentException("the number is negative");
             }
+            show = show.toLowerCase(Locale.ROOT);
         }
     }
 
@@ -255,5 +262,23 @@ class RowsTest {
             shards.drivers.set(0, closed);
             assertFails(Reason.REFUSED, "the application accepts no imports", () -> load(file(1)));
         }
+    }
+
+    @Test
+    void aRowGoesToTheShardOfTheKeyThatItsConstructorMakes() throws IOException {
+        shards.splitLast();
+        assertThat(load(file(1000).replace("\"s1", "\"S1"))).isEqualTo(new Rows.Imported(1000, 0));
+        assertThat(export(() -> {})).isEqualTo(file(1000));
+    }
+
+    @Test
+    void anImportThatASynchronousStandbyLacksIsNoSuccess() {
+        Inserted one = new Inserted(1, 0, List.of(), Optional.empty());
+        shards.beforeAppend = number -> Optional.of(
+                new Committed(new Lsn(9), ApplyResult.of(Inserted.CODEC.encode(one)), Set.of("standby dr")));
+        assertFails(
+                Reason.UNCONFIRMED,
+                "line 1: the batch that begins here is committed, but not yet on [standby dr]",
+                () -> load(file(1)));
     }
 }

@@ -64,6 +64,7 @@ public final class Failures {
                     switch (rows.reason()) {
                         case NOT_FOUND -> ExitCode.NOT_FOUND;
                         case BAD_INPUT -> ExitCode.USAGE;
+                        case UNCONFIRMED -> ExitCode.PARTLY;
                         case REFUSED -> ExitCode.REFUSED;
                         case FAILED -> ExitCode.FAILED;
                     };

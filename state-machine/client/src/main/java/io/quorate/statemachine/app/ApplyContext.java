@@ -44,4 +44,16 @@ public interface ApplyContext {
     default Timers timers() {
         return UnavailableTimers.INSTANCE;
     }
+
+    /**
+     * Reports a bug that the application has caught, and answers with a refusal. The node logs it, and counts it in the metric {@code
+     * quorate_handler_failures_total}. It changes no state.
+     */
+    default void reportFailure(RuntimeException failure) {}
+
+    /**
+     * Says that a refusal of this entry has a cause that will pass. From feature level 12, the command's idempotency key then stays unused, so
+     * that a repeat is applied, and does not get this refusal again. It has no effect if the entry is accepted.
+     */
+    default void forgetKeyIfRefused() {}
 }

@@ -24,7 +24,8 @@ public final class TypedShard<Q, R> {
             this.outcome = outcome;
         }
 
-        /** Returns the outcome, which is {@code Committed} if the application refused the command or its result cannot be decoded. */
+        /** Returns the outcome, which is {@code Committed} if the application refused the command, its result cannot be decoded,
+         * or a synchronous standby is {@linkplain AppendOutcome.Committed#missing missing}. */
         public AppendOutcome outcome() {
             return outcome;
         }
@@ -46,12 +47,12 @@ public final class TypedShard<Q, R> {
 
     /** Appends a command. The future may fail with a {@link NoResultException}, and completes on the client's thread. */
     public CompletableFuture<R> append(Q command) {
-        return shard.append(requests.encode(command)).thenApply(this::resultOf);
+        return shard.append(requests.encode(command)).thenApply(this::confirmedResultOf);
     }
 
-    /** @throws NoResultException unless the command was committed and the application accepted it */
+    /** @throws NoResultException as {@link #confirmedResultOf} does */
     public R appendAndWait(Q command) {
-        return resultOf(shard.appendAndWait(requests.encode(command)));
+        return confirmedResultOf(shard.appendAndWait(requests.encode(command)));
     }
 
     /** Reads as {@link ShardClient#query(Bytes, ReadConsistency, ReadPreference)} does. */
@@ -83,6 +84,24 @@ public final class TypedShard<Q, R> {
         } catch (RuntimeException e) {
             throw new NoResultException("the command was applied, but its result cannot be decoded: " + e, outcome, e);
         }
+    }
+
+    /**
+     * Decodes the result of an append, which every voter of its concern and every synchronous standby has confirmed.
+     *
+     * @throws NoResultException as {@link #resultOf} does, and if any of those is {@linkplain AppendOutcome.Committed#missing missing}. The
+     *     command has then taken effect, so repeat it only with an idempotency key
+     */
+    public R confirmedResultOf(AppendOutcome outcome) {
+        R result = resultOf(outcome);
+        if (outcome instanceof AppendOutcome.Committed committed
+                && !committed.missing().isEmpty()) {
+            throw new NoResultException(
+                    "the append" + destination() + " is committed, but not yet on " + committed.missing(),
+                    outcome,
+                    null);
+        }
+        return result;
     }
 
     /** A handle of a route has no single shard if the route divides its keys, which is a reason for a rejection. */

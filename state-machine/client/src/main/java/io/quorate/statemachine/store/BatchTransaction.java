@@ -8,6 +8,7 @@ import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -39,6 +40,8 @@ public final class BatchTransaction implements StateTransaction {
     private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
     private IntSupplier featureLevel = StateTransaction.super::featureLevel;
     private Predicate<Bytes> ownership = StateTransaction.super::owns;
+    private Runnable forgetKey = StateTransaction.super::forgetKeyIfRefused;
+    private Consumer<RuntimeException> failures = StateTransaction.super::reportFailure;
 
     private Optional<ChangeObserver> observer = Optional.empty();
 
@@ -123,6 +126,26 @@ public final class BatchTransaction implements StateTransaction {
     /** Sets who hears of each change. It is not told of a {@link #rollback}. API: internal. */
     public void reportChangesTo(ChangeObserver listener) {
         observer = Optional.of(listener);
+    }
+
+    /** Sets who hears of {@link #reportFailure}. API: internal. */
+    public void useFailures(Consumer<RuntimeException> ofShard) {
+        failures = ofShard;
+    }
+
+    @Override
+    public void reportFailure(RuntimeException failure) {
+        failures.accept(failure);
+    }
+
+    /** Sets what {@link #forgetKeyIfRefused} does. API: internal. */
+    public void useAnswers(Runnable ofShard) {
+        forgetKey = ofShard;
+    }
+
+    @Override
+    public void forgetKeyIfRefused() {
+        forgetKey.run();
     }
 
     /** Keeps what was written so far: a later {@link #rollback} goes back to here. */

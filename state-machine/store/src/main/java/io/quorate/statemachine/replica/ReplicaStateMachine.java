@@ -110,6 +110,7 @@ public final class ReplicaStateMachine {
     private volatile Numbering numbering;
 
     private BiConsumer<LogEntry, ApplyResult> results = (entry, result) -> {};
+    private Consumer<RuntimeException> failures = failure -> {};
     private Consumer<Lsn> inherited = lsn -> {};
     private Consumer<Lsn> beforeEntry = lsn -> {};
     private Optional<StoredChain> chain = Optional.empty();
@@ -184,7 +185,9 @@ public final class ReplicaStateMachine {
         transaction.useOwnership(key -> keys.owned().owns(key));
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
+        transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.reportChangesTo(digests.effects());
+        transaction.useFailures(failure -> failures.accept(failure));
         transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
         keys.begin(batch, transaction);
@@ -194,6 +197,11 @@ public final class ReplicaStateMachine {
     /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */
     public void reportTo(BiConsumer<LogEntry, ApplyResult> observer) {
         results = observer;
+    }
+
+    /** Reports each bug that the application has caught. An entry that is applied again is reported again. */
+    public void reportFailuresTo(Consumer<RuntimeException> observer) {
+        failures = observer;
     }
 
     /** Announces each entry just before the application gets it. An exception counts as the application's failure at that entry. */

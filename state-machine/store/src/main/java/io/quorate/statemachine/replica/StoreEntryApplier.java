@@ -131,6 +131,7 @@ public final class StoreEntryApplier implements EntryApplier {
         transaction.useOwnership(key -> keys.owned().owns(key));
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
+        transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
         keys.begin(batch, transaction);

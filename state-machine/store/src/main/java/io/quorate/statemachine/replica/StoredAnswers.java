@@ -108,6 +108,9 @@ final class StoredAnswers {
     private long bytes;
     private boolean changed;
 
+    /** Whether a refusal of the entry that is being applied leaves its key unused. */
+    private boolean refusalPasses;
+
     /** Invariant: no answer is older. It spares entries a read while nothing can be dropped. */
     private long oldestMillis;
 
@@ -216,6 +219,10 @@ final class StoredAnswers {
                         true);
     }
 
+    void forgetKeyIfRefused() {
+        refusalPasses = featureLevel.getAsInt() >= VersionSupport.OUTCOMES;
+    }
+
     /** Drops old answers, and stores that of the entry if it has a key. */
     void applied(LogEntry entry, ApplyResult result) {
         long now = entry.timestampMillis();
@@ -225,7 +232,9 @@ final class StoredAnswers {
             results.dropOldest(now - LONGEST_MILLIS);
         }
         Optional<Bytes> key = entry.record().keyDigest();
-        if (key.isPresent()) {
+        boolean forgotten = refusalPasses && result.refused();
+        refusalPasses = false;
+        if (key.isPresent() && !forgotten) {
             boolean apart =
                     result.value().length() > INLINE_BYTES && featureLevel.getAsInt() >= VersionSupport.OWNERSHIP;
             Answer answer = new Answer(

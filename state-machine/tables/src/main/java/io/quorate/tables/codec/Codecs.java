@@ -97,7 +97,8 @@ public final class Codecs {
             Element element = builder(Mode.KEY).build(JavaType.of(component.getGenericType()), where, 1);
             if (!ShapeRules.fitsKey(element.shape)) {
                 throw new IllegalArgumentException(
-                        where + " cannot be in a key, which takes no doubles, decimals, collections or sealed types");
+                        where + " cannot be in a key, which takes no doubles, decimals, collections or sealed types,"
+                                + " and no floats or times with an offset");
             }
             elements.add(element);
             fields.add(new Shape.Field(component.getName(), element.shape));

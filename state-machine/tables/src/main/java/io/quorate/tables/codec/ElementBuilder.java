@@ -6,8 +6,14 @@ import io.quorate.wal.log.Bytes;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -17,24 +23,31 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.ToIntBiFunction;
-import java.util.stream.Stream;
 
 /** Finds the element for a Java type, and rejects a type that cannot be stored. */
 final class ElementBuilder {
     /** Also ends a recursive type. A sealed interface takes two tuples in a stored shape, so this is below half of the reader's limit. */
     private static final int MAX_DEPTH = 24;
 
-    private static final Map<Class<?>, Scalar> SCALARS = Map.of(
-            String.class, Scalar.STRING,
-            Boolean.class, Scalar.BOOLEAN,
-            Integer.class, Scalar.INT,
-            Long.class, Scalar.LONG,
-            Double.class, Scalar.DOUBLE,
-            Bytes.class, Scalar.BYTES,
-            UUID.class, Scalar.UUID,
-            Instant.class, Scalar.INSTANT,
-            Duration.class, Scalar.DURATION,
-            BigDecimal.class, Scalar.DECIMAL);
+    private static final Map<Class<?>, Scalar> SCALARS = Map.ofEntries(
+            Map.entry(String.class, Scalar.STRING),
+            Map.entry(Boolean.class, Scalar.BOOLEAN),
+            Map.entry(Integer.class, Scalar.INT),
+            Map.entry(Long.class, Scalar.LONG),
+            Map.entry(Double.class, Scalar.DOUBLE),
+            Map.entry(Bytes.class, Scalar.BYTES),
+            Map.entry(UUID.class, Scalar.UUID),
+            Map.entry(Instant.class, Scalar.INSTANT),
+            Map.entry(Duration.class, Scalar.DURATION),
+            Map.entry(BigDecimal.class, Scalar.DECIMAL),
+            Map.entry(Float.class, Scalar.FLOAT),
+            Map.entry(Short.class, Scalar.SHORT),
+            Map.entry(Byte.class, Scalar.BYTE),
+            Map.entry(BigInteger.class, Scalar.BIG_INTEGER),
+            Map.entry(LocalDate.class, Scalar.DATE),
+            Map.entry(LocalTime.class, Scalar.TIME),
+            Map.entry(LocalDateTime.class, Scalar.DATE_TIME),
+            Map.entry(OffsetDateTime.class, Scalar.OFFSET_DATE_TIME));
 
     private final ToIntBiFunction<Class<?>, String> since;
     private final int version;
@@ -48,8 +61,8 @@ final class ElementBuilder {
     }
 
     static List<String> memberNames(Class<?> type) {
-        if (type.isRecord()) {
-            return Arrays.stream(type.getRecordComponents())
+        if (RecordAccess.fits(type)) {
+            return RecordAccess.componentsOf(type).stream()
                     .map(RecordComponent::getName)
                     .toList();
         } else if (type.isEnum()) {
@@ -57,17 +70,9 @@ final class ElementBuilder {
                     .map(constant -> ((Enum<?>) constant).name())
                     .toList();
         }
-        return permitted(type).map(Class::getSimpleName).toList();
-    }
-
-    /** The classes that implement a sealed interface, also through other sealed interfaces. */
-    private static Stream<Class<?>> permitted(Class<?> type) {
-        if (!type.isSealed() || !type.isInterface()) {
-            return Stream.of(type);
-        }
-        return Arrays.stream(type.getPermittedSubclasses())
-                .flatMap(ElementBuilder::permitted)
-                .distinct();
+        return JavaType.of(type).permitted().stream()
+                .map(member -> member.raw().getSimpleName())
+                .toList();
     }
 
     Element build(JavaType type) {
@@ -96,16 +101,27 @@ final class ElementBuilder {
             return Elements.mapOf(build(type.argument(0), where, depth + 1), build(type.argument(1), where, depth + 1));
         } else if (raw.isEnum()) {
             return enumOf(raw);
-        } else if (raw.isRecord()) {
+        } else if (RecordAccess.fits(raw)) {
             return recordOf(type, depth);
         } else if (raw.isSealed() && raw.isInterface()) {
-            return sealedOf(raw, depth);
+            return sealedOf(type, depth);
         }
         throw cannotStore(
                 where,
                 type
                         + " is not String, boolean, int, long, double, Bytes, UUID, Instant, Duration, BigDecimal, Optional,"
-                        + " List, Set, Map, an enum, a record or a sealed interface of records");
+                        + " List, Set, Map, an enum, a record or a sealed interface of records" + advice(raw));
+    }
+
+    private static String advice(Class<?> type) {
+        if (type.isArray()) {
+            return type == byte[].class ? "; use Bytes" : "; use a List";
+        } else if (Temporal.class.isAssignableFrom(type)) {
+            return "; of other times, LocalDate, LocalTime, LocalDateTime and OffsetDateTime can be stored";
+        }
+        boolean kotlin = Arrays.stream(type.getAnnotations())
+                .anyMatch(mark -> mark.annotationType().getName().equals("kotlin.Metadata"));
+        return kotlin ? "; mark a data class with @JvmRecord" : "";
     }
 
     private Element enumOf(Class<?> type) {
@@ -123,7 +139,7 @@ final class ElementBuilder {
         List<Element> components = new ArrayList<>();
         List<Shape.Field> known = new ArrayList<>();
         int latest = 0;
-        for (RecordComponent component : type.raw().getRecordComponents()) {
+        for (RecordComponent component : RecordAccess.componentsOf(type.raw())) {
             String where = type.raw().getSimpleName() + "." + component.getName();
             Element element = build(type.typeOf(component), where, depth + 1);
             int added = since.applyAsInt(type.raw(), component.getName());
@@ -140,20 +156,25 @@ final class ElementBuilder {
                 known.add(new Shape.Field(component.getName(), element.shape));
             }
         }
-        return new RecordElement(type.raw(), new Shape.RecordOf(known), components, mode);
+        boolean wasEmpty = memberNames(type.raw()).stream().allMatch(name -> since.applyAsInt(type.raw(), name) > 0);
+        return new RecordElement(type.raw(), new Shape.RecordOf(known), components, mode, wasEmpty);
     }
 
-    private Element sealedOf(Class<?> type, int depth) {
+    private Element sealedOf(JavaType sealed, int depth) {
+        Class<?> type = sealed.raw();
         List<String> names = memberNames(type);
         Map<String, Element> cases = new HashMap<>();
-        for (Class<?> member : permitted(type).toList()) {
-            String name = member.getSimpleName();
-            if (!member.isRecord()) {
-                throw cannotStore(type.getSimpleName(), "it permits " + name + ", which is not a record");
+        for (JavaType member : sealed.permitted()) {
+            String name = member.raw().getSimpleName();
+            if (!RecordAccess.fits(member.raw()) && !member.raw().isEnum()) {
+                throw cannotStore(
+                        type.getSimpleName(), "it permits " + name + ", which is not a record" + advice(member.raw()));
             } else if (names.indexOf(name) != names.lastIndexOf(name)) {
                 throw cannotStore(type.getSimpleName(), "it permits two records named " + name);
             } else if (since.applyAsInt(type, name) <= version) {
-                cases.put(name, recordOf(JavaType.of(member), depth));
+                cases.put(
+                        name,
+                        member.raw().isEnum() ? Elements.enumCase(enumOf(member.raw())) : recordOf(member, depth));
             }
         }
         return new SealedElement(cases);

@@ -29,6 +29,12 @@ final class Elements {
                 in -> known(constants, in.string(), "constant"));
     }
 
+    /** An enum that a sealed interface permits. It looks like a record with one field. */
+    static Element enumCase(Element constants) {
+        Shape shape = new Shape.RecordOf(List.of(new Shape.Field("constant", constants.shape)));
+        return of(shape, constants::write, constants::read);
+    }
+
     static <T> T known(Map<String, T> members, String name, String kind) {
         T member = members.get(name);
         if (member == null) {

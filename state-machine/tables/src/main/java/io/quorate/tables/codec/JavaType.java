@@ -4,14 +4,24 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.lang.reflect.TypeVariable;
+import java.lang.reflect.WildcardType;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** A class with its type arguments, in which no variable is left. */
 record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
+    /** Stands for an argument that nothing names. That is a mistake only if a field has its type. */
+    private static final JavaType UNKNOWN = new JavaType(Object.class, List.of());
+
+    /** Is bound to the variables of a class that cannot be of this type, as {@code Many<V> implements Box<List<V>>} is no {@code Box<Long>}. */
+    private static final JavaType IMPOSSIBLE = new JavaType(void.class, List.of());
+
     static JavaType of(Type type) {
-        return new JavaType(Object.class, List.of()).resolve(type);
+        return UNKNOWN.resolve(type);
     }
 
     JavaType typeOf(RecordComponent component) {
@@ -37,6 +47,43 @@ record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
                 .flatMap(parent -> resolve(parent).as(target));
     }
 
+    /** The classes that implement this sealed interface, also through others, each with the arguments that follow from this one's. */
+    List<JavaType> permitted() {
+        if (!raw.isSealed() || !raw.isInterface()) {
+            return List.of(this);
+        }
+        Map<Class<?>, JavaType> members = new LinkedHashMap<>();
+        for (Class<?> member : raw.getPermittedSubclasses()) {
+            Map<Type, JavaType> bound = new HashMap<>();
+            Arrays.stream(member.getGenericInterfaces())
+                    .filter(parent -> parent instanceof ParameterizedType generic && generic.getRawType() == raw)
+                    .forEach(parent -> bind(parent, bound));
+            if (bound.containsValue(IMPOSSIBLE)) {
+                continue;
+            }
+            List<JavaType> passed = Arrays.stream(member.getTypeParameters())
+                    .map(variable -> bound.getOrDefault(variable, UNKNOWN))
+                    .toList();
+            new JavaType(member, passed).permitted().forEach(each -> members.putIfAbsent(each.raw, each));
+        }
+        return List.copyOf(members.values());
+    }
+
+    /** Notes which parts of this type stand in the places of a declaration's variables. */
+    private void bind(Type declared, Map<Type, JavaType> bound) {
+        if (declared instanceof TypeVariable<?>) {
+            bound.put(declared, this);
+        } else if (declared instanceof WildcardType wildcard) {
+            bind(wildcard.getUpperBounds()[0], bound);
+        } else if (declared instanceof ParameterizedType generic && generic.getRawType() == raw) {
+            for (int i = 0; i < arguments.size(); i++) {
+                arguments.get(i).bind(generic.getActualTypeArguments()[i], bound);
+            }
+        } else if (declared instanceof ParameterizedType other) {
+            Arrays.stream(other.getActualTypeArguments()).forEach(argument -> IMPOSSIBLE.bind(argument, bound));
+        }
+    }
+
     /** Replaces the variables of this class in a type that its declaration names. */
     private JavaType resolve(Type type) {
         if (type instanceof JavaType resolved) {
@@ -49,6 +96,8 @@ record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
                     Arrays.stream(generic.getActualTypeArguments())
                             .map(this::resolve)
                             .toList());
+        } else if (type instanceof WildcardType wildcard) { // Kotlin compiles List<Item> to List<? extends Item>.
+            return resolve(wildcard.getUpperBounds()[0]);
         } else if (type instanceof TypeVariable<?> variable && variable.getGenericDeclaration() == raw) {
             return argument(List.of(raw.getTypeParameters()).indexOf(variable));
         }

@@ -1,5 +1,6 @@
 package io.quorate.tables.codec;
 
+import io.quorate.wal.log.Bytes;
 import java.util.List;
 
 /**
@@ -29,6 +30,38 @@ public final class Projection<R> {
     public void write(TupleWriter out, R value) {
         for (int field = 0; field < positions.length; field++) {
             writeValue(out, field, get(value, field));
+        }
+    }
+
+    /** Writes the key of an encoded row, without calling any constructor. */
+    public void copy(TupleWriter out, Bytes encodedRow) {
+        for (int field = 0; field < positions.length; field++) {
+            TupleReader in = new TupleReader(encodedRow);
+            for (int skipped = 0; skipped < positions[field] && in.hasNext(); skipped++) {
+                in.skip();
+            }
+            copy(shape.fields().get(field).shape(), in, out);
+        }
+    }
+
+    /** A key has the trailing zeros that a row leaves out. */
+    private static void copy(Shape shape, TupleReader in, TupleWriter out) {
+        if (shape instanceof Shape.OptionalOf optional) {
+            if (!in.hasNext() || in.nil()) {
+                out.nil();
+            } else {
+                copy(optional.value(), in, out);
+            }
+        } else if (shape instanceof Shape.RecordOf record) {
+            in.begin();
+            out.begin();
+            record.fields().forEach(field -> copy(field.shape(), in, out));
+            out.end();
+            in.end();
+        } else if (shape instanceof Shape.Scalar scalar) {
+            ScalarElement.write(out, scalar, in.hasNext() ? ScalarElement.read(in, scalar) : ShapeRules.zero(scalar));
+        } else {
+            out.string(in.string());
         }
     }
 

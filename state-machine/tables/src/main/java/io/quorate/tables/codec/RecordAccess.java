@@ -3,12 +3,19 @@ package io.quorate.tables.codec;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
+import java.lang.reflect.Field;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
+import java.util.List;
 
-/** Calls the canonical constructor and the accessors of a record class, which need not be public. */
+/**
+ * Calls the canonical constructor and the accessors of a record class, which need not be public. A singleton, such as Kotlin's
+ * {@code Unit} or another {@code object}, counts as a record without fields.
+ */
 final class RecordAccess {
     private static final MethodType OBJECT_TO_OBJECT = MethodType.methodType(Object.class, Object.class);
+    private static final String SINGLETON = "INSTANCE";
     private static final ClassValue<RecordAccess> OF_CLASS = new ClassValue<>() {
         @Override
         protected RecordAccess computeValue(Class<?> type) {
@@ -20,14 +27,16 @@ final class RecordAccess {
     private final MethodHandle[] accessors;
 
     private RecordAccess(Class<?> type) {
-        RecordComponent[] components = type.getRecordComponents();
+        RecordComponent[] components = componentsOf(type).toArray(RecordComponent[]::new);
         Class<?>[] types =
                 Arrays.stream(components).map(RecordComponent::getType).toArray(Class<?>[]::new);
         accessors = new MethodHandle[components.length];
         try {
             RecordAccess.class.getModule().addReads(type.getModule());
             MethodHandles.Lookup lookup = MethodHandles.privateLookupIn(type, MethodHandles.lookup());
-            constructor = lookup.findConstructor(type, MethodType.methodType(void.class, types))
+            constructor = (type.isRecord()
+                            ? lookup.findConstructor(type, MethodType.methodType(void.class, types))
+                            : lookup.findStaticGetter(type, SINGLETON, type))
                     .asSpreader(Object[].class, types.length)
                     .asType(OBJECT_TO_OBJECT);
             for (int i = 0; i < components.length; i++) {
@@ -36,6 +45,20 @@ final class RecordAccess {
         } catch (ReflectiveOperationException e) {
             throw new IllegalArgumentException(type.getName() + " is not accessible; open its package", e);
         }
+    }
+
+    static boolean fits(Class<?> type) {
+        Field[] fields = type.getDeclaredFields();
+        return type.isRecord()
+                || type.getSuperclass() == Object.class
+                        && Modifier.isFinal(type.getModifiers())
+                        && Arrays.stream(fields).allMatch(field -> Modifier.isStatic(field.getModifiers()))
+                        && Arrays.stream(fields)
+                                .anyMatch(field -> field.getName().equals(SINGLETON) && field.getType() == type);
+    }
+
+    static List<RecordComponent> componentsOf(Class<?> type) {
+        return type.isRecord() ? List.of(type.getRecordComponents()) : List.of();
     }
 
     static RecordAccess of(Class<?> type) {

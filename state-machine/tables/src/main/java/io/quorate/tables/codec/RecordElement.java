@@ -13,7 +13,7 @@ final class RecordElement extends Element.Nested {
         KEY,
         /** Refuses unknown fields. */
         STRICT,
-        /** Skips unknown fields. */
+        /** Skips unknown fields. It is for clients. */
         LENIENT
     }
 
@@ -24,8 +24,15 @@ final class RecordElement extends Element.Nested {
     /** One for each component. Those after the {@link #known} ones belong to a later version, and are neither written nor read. */
     private final Element[] components;
 
-    RecordElement(Class<?> type, Shape.RecordOf shape, List<Element> components, Mode mode) {
+    /** The number of fields that are written even if they hold their zero. */
+    private final int required;
+
+    /** @param wasEmpty whether the record's first version had no field */
+    RecordElement(Class<?> type, Shape.RecordOf shape, List<Element> components, Mode mode, boolean wasEmpty) {
         super(shape);
+        // An older shard takes no field of such a record. What shards write must keep its bytes, so only clients leave
+        // the first one out.
+        this.required = mode == Mode.LENIENT && wasEmpty ? 0 : 1;
         this.access = RecordAccess.of(type);
         this.mode = mode;
         this.known = shape.fields();
@@ -36,7 +43,7 @@ final class RecordElement extends Element.Nested {
     void writeFlat(TupleWriter out, Object value) {
         present(value);
         int count = known.size();
-        while (mode != Mode.KEY && count > 1 && components[count - 1].isZero(access.get(value, count - 1))) {
+        while (mode != Mode.KEY && count > required && components[count - 1].isZero(access.get(value, count - 1))) {
             count--;
         }
         for (int i = 0; i < count; i++) {

@@ -3,13 +3,20 @@ package io.quorate.tables.codec;
 import io.quorate.tables.codec.Shape.Scalar;
 import io.quorate.wal.log.Bytes;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
 import java.util.UUID;
 
 /** A value without parts. Instants and durations are {@code (seconds, nanos)}, and decimals are {@code (unscaled, scale)}. */
 final class ScalarElement extends Element {
     private static final long MAX_NANOS = 999_999_999;
+    private static final int MAX_OFFSET_SECONDS = 18 * 3600;
 
     /** Arithmetic on a decimal takes time and memory in proportion to its scale, which a few bytes of input could make huge. */
     private static final int MAX_SCALE = 1000;
@@ -50,7 +57,21 @@ final class ScalarElement extends Element {
                         out.begin().integer(((BigDecimal) value).unscaledValue()),
                         checkedScale(((BigDecimal) value).scale()));
             case VOID -> out.nil();
+            case FLOAT -> out.real((Float) value);
+            case SHORT, BYTE -> out.integer(((Number) value).longValue());
+            case BIG_INTEGER -> out.integer((BigInteger) value);
+            case DATE -> out.integer(((LocalDate) value).toEpochDay());
+            case TIME -> out.integer(((LocalTime) value).toNanoOfDay());
+            case DATE_TIME -> dateTime(out.begin(), (LocalDateTime) value).end();
+            case OFFSET_DATE_TIME ->
+                pair(
+                        dateTime(out.begin(), ((OffsetDateTime) value).toLocalDateTime()),
+                        ((OffsetDateTime) value).getOffset().getTotalSeconds());
         };
+    }
+
+    private static TupleWriter dateTime(TupleWriter out, LocalDateTime value) {
+        return write(write(out, Scalar.DATE, value.toLocalDate()), Scalar.TIME, value.toLocalTime());
     }
 
     private static TupleWriter pair(TupleWriter first, int second) {
@@ -66,7 +87,13 @@ final class ScalarElement extends Element {
             case DOUBLE -> Double.valueOf(in.real());
             case BYTES -> in.bytes();
             case UUID -> in.uuid();
-            case INSTANT, DURATION, DECIMAL -> readPair(in, scalar);
+            case INSTANT, DURATION, DECIMAL, DATE_TIME, OFFSET_DATE_TIME -> readParts(in, scalar);
+            case FLOAT -> Float.valueOf((float) in.real());
+            case SHORT -> Short.valueOf((short) in.integer(Short.MIN_VALUE, Short.MAX_VALUE));
+            case BYTE -> Byte.valueOf((byte) in.integer(Byte.MIN_VALUE, Byte.MAX_VALUE));
+            case BIG_INTEGER -> in.bigInteger();
+            case DATE -> LocalDate.ofEpochDay(in.integer(LocalDate.MIN.toEpochDay(), LocalDate.MAX.toEpochDay()));
+            case TIME -> LocalTime.ofNanoOfDay(in.integer(0, LocalTime.MAX.toNanoOfDay()));
             case VOID -> {
                 if (!in.nil()) {
                     throw new CodecException("expected a null");
@@ -76,7 +103,7 @@ final class ScalarElement extends Element {
         };
     }
 
-    private static Object readPair(TupleReader in, Scalar scalar) {
+    private static Object readParts(TupleReader in, Scalar scalar) {
         in.begin();
         Object value =
                 switch (scalar) {
@@ -85,10 +112,18 @@ final class ScalarElement extends Element {
                                 in.integer(Instant.MIN.getEpochSecond(), Instant.MAX.getEpochSecond()),
                                 in.integer(0, MAX_NANOS));
                     case DURATION -> Duration.ofSeconds(in.integer(), in.integer(0, MAX_NANOS));
+                    case DATE_TIME -> readDateTime(in);
+                    case OFFSET_DATE_TIME ->
+                        readDateTime(in).atOffset(ZoneOffset.ofTotalSeconds((int)
+                                in.integer(-MAX_OFFSET_SECONDS, MAX_OFFSET_SECONDS)));
                     default -> new BigDecimal(in.bigInteger(), checkedScale(readInt(in)));
                 };
         in.end();
         return value;
+    }
+
+    private static LocalDateTime readDateTime(TupleReader in) {
+        return LocalDateTime.of((LocalDate) read(in, Scalar.DATE), (LocalTime) read(in, Scalar.TIME));
     }
 
     private static int checkedScale(int scale) {

@@ -15,7 +15,8 @@ final class SealedElement extends Element.Nested {
 
     @Override
     void writeFlat(TupleWriter out, Object value) {
-        String name = present(value).getClass().getSimpleName();
+        Class<?> type = present(value) instanceof Enum<?> constant ? constant.getDeclaringClass() : value.getClass();
+        String name = type.getSimpleName();
         Elements.known(cases, name, "record").writeFlat(out.string(name), value);
     }
 

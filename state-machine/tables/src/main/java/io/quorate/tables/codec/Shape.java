@@ -19,7 +19,15 @@ public sealed interface Shape {
         INSTANT,
         DURATION,
         DECIMAL,
-        VOID
+        VOID,
+        FLOAT,
+        SHORT,
+        BYTE,
+        BIG_INTEGER,
+        DATE,
+        TIME,
+        DATE_TIME,
+        OFFSET_DATE_TIME
     }
 
     /** An enum. The names are sorted, because their order in the source is not stored. */
@@ -69,6 +77,14 @@ public sealed interface Shape {
     /** Why values of the older shape cannot be read as this one. Empty if this is the same shape, or only adds to it. */
     default Optional<String> conflictWith(Shape older) {
         return ShapeRules.conflict(older, this, "");
+    }
+
+    /**
+     * Where a client with this shape and a shard with the other would read one value as another. Either may have more trailing fields,
+     * constants and records, which the reader skips or refuses.
+     */
+    default Optional<String> mismatchWith(Shape ofShard) {
+        return ShapeRules.mismatch(this, ofShard, "");
     }
 
     /** The stored form. */

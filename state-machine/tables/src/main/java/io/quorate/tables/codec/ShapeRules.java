@@ -6,11 +6,19 @@ import io.quorate.wal.log.Bytes;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Decides which shapes can be keys, which fields can be left out, and which changes keep stored values readable. */
 final class ShapeRules {
+    /** These have the same bytes, and a reader refuses a number that does not fit. */
+    private static final Set<Shape> INTEGERS =
+            Set.of(Scalar.BYTE, Scalar.SHORT, Scalar.INT, Scalar.LONG, Scalar.BIG_INTEGER);
+
+    private static final Set<Shape> NOT_IN_KEYS =
+            Set.of(Scalar.DOUBLE, Scalar.FLOAT, Scalar.DECIMAL, Scalar.OFFSET_DATE_TIME, Scalar.VOID);
+
     private ShapeRules() {}
 
     /** Null if the shape has no zero. */
@@ -23,7 +31,11 @@ final class ShapeRules {
                 case LONG -> Long.valueOf(0);
                 case DOUBLE -> Double.valueOf(0);
                 case BYTES -> Bytes.EMPTY;
-                case UUID, INSTANT, DURATION, DECIMAL, VOID -> null;
+                case FLOAT -> Float.valueOf(0);
+                case SHORT -> Short.valueOf((short) 0);
+                case BYTE -> Byte.valueOf((byte) 0);
+                case UUID, INSTANT, DURATION, DECIMAL, VOID, BIG_INTEGER, DATE, TIME, DATE_TIME, OFFSET_DATE_TIME ->
+                    null;
             };
         } else if (shape instanceof Shape.OptionalOf) {
             return Optional.empty();
@@ -42,8 +54,7 @@ final class ShapeRules {
         } else if (shape instanceof Shape.RecordOf record) {
             return record.fields().stream().allMatch(field -> fitsKey(field.shape()));
         }
-        return shape instanceof Shape.EnumOf
-                || shape instanceof Scalar && shape != Scalar.DOUBLE && shape != Scalar.DECIMAL && shape != Scalar.VOID;
+        return shape instanceof Shape.EnumOf || shape instanceof Scalar && !NOT_IN_KEYS.contains(shape);
     }
 
     static Optional<String> conflict(Shape older, Shape newer, String path) {
@@ -89,6 +100,36 @@ final class ShapeRules {
                 .findAny()
                 .map(same -> conflict(old.shape(), same.shape(), within(path, old)))
                 .orElseGet(() -> Optional.of("the record " + within(path, old) + " was removed or renamed"));
+    }
+
+    static Optional<String> mismatch(Shape client, Shape shard, String path) {
+        if (!ShapeFormat.kind(client).equals(ShapeFormat.kind(shard))) {
+            return INTEGERS.contains(client) && INTEGERS.contains(shard)
+                    ? Optional.empty()
+                    : differs(path + " as " + ShapeFormat.kind(client), ShapeFormat.kind(shard));
+        } else if (client instanceof Shape.RecordOf own && shard instanceof Shape.RecordOf other) {
+            return first(IntStream.range(
+                            0, Math.min(own.fields().size(), other.fields().size()))
+                    .mapToObj(i ->
+                            memberMismatch(own.fields().get(i), other.fields().get(i), path)));
+        } else if (client instanceof Shape.OneOf own && shard instanceof Shape.OneOf other) {
+            return first(own.cases().stream().flatMap(each -> other.cases().stream()
+                    .filter(same -> same.name().equals(each.name()))
+                    .map(same -> memberMismatch(each, same, path))));
+        }
+        List<Shape> own = ShapeFormat.elements(client);
+        List<Shape> other = ShapeFormat.elements(shard);
+        return first(IntStream.range(0, own.size()).mapToObj(i -> mismatch(own.get(i), other.get(i), path)));
+    }
+
+    private static Optional<String> memberMismatch(Field client, Field shard, String path) {
+        return client.name().equals(shard.name())
+                ? mismatch(client.shape(), shard.shape(), within(path, client))
+                : differs(within(path, client), within(path, shard));
+    }
+
+    private static Optional<String> differs(String client, String shard) {
+        return Optional.of("the client has " + client + " where the shard has " + shard);
     }
 
     private static String within(String path, Field member) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape;
@@ -14,17 +15,32 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Encodes JSON by a shape, and throws a {@link CodecException} that names the field if it does not fit. The tuples decode like those of the
- * application's own codec, but sets and maps keep the order of the input, and trailing zeros stay.
+ * application's own codec, but sets and maps keep the order of the input, and a row keeps its own trailing zeros.
  */
 final class JsonToTuple {
     private static final JsonFactory JSON = JsonFactory.builder()
             .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             // Python writes NaN and Infinity without quotes.
             .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+            // An export writes the keys of a map as names, however long they are.
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNameLength(JsonLines.MAX_LINE_CHARS)
+                    .build())
             .build();
+
+    private static final Set<Scalar> NUMBERS = Set.of(
+            Scalar.BYTE,
+            Scalar.SHORT,
+            Scalar.INT,
+            Scalar.LONG,
+            Scalar.BIG_INTEGER,
+            Scalar.FLOAT,
+            Scalar.DOUBLE,
+            Scalar.DECIMAL);
 
     private interface Reading<T> {
         T from(JsonToTuple converter) throws IOException;
@@ -115,6 +131,22 @@ final class JsonToTuple {
         return List.of(elements);
     }
 
+    /** A row that fitted a command when it was written must fit one again. */
+    private static List<Bytes> withoutTrailingZeros(Shape.RecordOf record, List<Bytes> elements) {
+        int count = elements.size();
+        while (count > 1 && isZero(record.fields().get(count - 1).shape(), elements.get(count - 1))) {
+            count--;
+        }
+        return elements.subList(0, count);
+    }
+
+    private static boolean isZero(Shape shape, Bytes element) {
+        // A null has other bytes within a nested tuple.
+        return shape instanceof Shape.OptionalOf
+                ? element.at(0) == 0
+                : shape.zero().isPresent() && element.equals(TupleToJson.zero(shape));
+    }
+
     /** A missing number or string is refused, because a zero in its place would go unnoticed. */
     private Bytes omitted(Field field) {
         if (field.shape() instanceof Scalar || field.shape().zero().isEmpty()) {
@@ -135,7 +167,7 @@ final class JsonToTuple {
 
     private void value(Shape shape) throws IOException {
         if (shape instanceof Scalar scalar) {
-            boolean number = json.currentToken() != null && json.currentToken().isNumeric() && isNumber(scalar);
+            boolean number = json.currentToken() != null && json.currentToken().isNumeric() && NUMBERS.contains(scalar);
             boolean flag = json.currentToken() != null && json.currentToken().isBoolean() && scalar == Scalar.BOOLEAN;
             if (!number && !flag) {
                 expect(JsonToken.VALUE_STRING, ScalarText.expected(scalar));
@@ -158,17 +190,13 @@ final class JsonToTuple {
             entries(map);
         } else if (shape instanceof Shape.RecordOf record) {
             out.begin();
-            fields(record).forEach(out::raw);
+            withoutTrailingZeros(record, fields(record)).forEach(out::raw);
             out.end();
         } else if (shape instanceof Shape.OneOf oneOf) {
             oneOf(oneOf);
         } else {
             throw new AssertionError("unhandled: " + shape);
         }
-    }
-
-    private static boolean isNumber(Scalar scalar) {
-        return scalar == Scalar.INT || scalar == Scalar.LONG || scalar == Scalar.DOUBLE || scalar == Scalar.DECIMAL;
     }
 
     private static void text(TupleWriter out, Shape shape, String text) {
@@ -217,7 +245,7 @@ final class JsonToTuple {
         Shape.RecordOf record = caseOf(oneOf, json.currentName());
         out.begin().string(json.currentName());
         json.nextToken();
-        fields(record).forEach(out::raw);
+        withoutTrailingZeros(record, fields(record)).forEach(out::raw);
         out.end();
         expectNext(JsonToken.END_OBJECT, expected);
     }

@@ -11,6 +11,7 @@ import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 
 /**
  * One import. It divides a window of rows among their shards, and parses the next window while they apply it. A window is finished before
@@ -42,13 +44,16 @@ final class RowImport {
     private final TableShards shards;
     private final TableInfo table;
     private final int routingField;
+    private final boolean places;
     private final LongConsumer progress;
     private final List<Stop> stops = new ArrayList<>();
     private List<Batch> sent = List.of();
     private long inserted;
     private long present;
 
-    RowImport(TableShards shards, TableInfo table, LongConsumer progress) {
+    /** @param places whether there are several shards to choose from */
+    RowImport(TableShards shards, TableInfo table, boolean places, LongConsumer progress) {
+        this.places = places;
         this.shards = shards;
         this.table = table;
         this.routingField = Rows.rowFields(table).stream()
@@ -75,16 +80,14 @@ final class RowImport {
                 break;
             }
             if (window.size() == WINDOW_ROWS || windowBytes + line.row().length() > WINDOW_BYTES) {
-                finish();
-                sent = send(window);
+                replaceSent(window);
                 window.clear();
                 windowBytes = 0;
             }
             window.add(line);
             windowBytes += line.row().length();
         }
-        finish();
-        sent = send(window);
+        replaceSent(window);
         unreadable.ifPresent(stops::add);
         finish();
         return new Rows.Imported(inserted, present);
@@ -95,6 +98,45 @@ final class RowImport {
         TupleWriter row = new TupleWriter();
         elements.forEach(row::raw);
         return new Line(number, RoutingKeys.of(elements.get(routingField), 0), row.toBytes());
+    }
+
+    private void replaceSent(List<Line> window) {
+        List<Line> placed = places && !window.isEmpty() ? place(window) : window;
+        finish();
+        sent = send(placed);
+    }
+
+    /** A row's constructor may change its routing key, and only the nodes have that code. */
+    private List<Line> place(List<Line> window) {
+        List<Line> lines = new ArrayList<>(window);
+        Bytes query =
+                new Reserved.Place(table.name(), lines.stream().map(Line::row).toList()).encode();
+        try {
+            shards.narrow(lines.get(0).routingKey())
+                    .queryAll(query, Reserved.Placed.CODEC::decode, Map.of())
+                    .values()
+                    .forEach(answer -> answer.routingKeys()
+                            .forEach((i, key) -> lines.set(
+                                    i,
+                                    new Line(
+                                            lines.get(i).number(),
+                                            key,
+                                            lines.get(i).row()))));
+        } catch (IllegalArgumentException nodeOfEarlierRelease) {
+            return lines;
+        } catch (ReadUnavailableException e) {
+            if (e.reason() == RejectReason.TOO_LARGE && lines.size() > 1) {
+                int middle = lines.size() / 2;
+                return Stream.concat(
+                                place(lines.subList(0, middle)).stream(),
+                                place(lines.subList(middle, lines.size())).stream())
+                        .toList();
+            } else if (e.reason().retryable() || e.reason() == RejectReason.DEADLINE) {
+                stops.add(new Stop(
+                        lines.get(0).number(), Reason.FAILED, "the batch that begins here failed: " + e.getMessage()));
+            }
+        }
+        return lines;
     }
 
     private List<Batch> send(List<Line> lines) {
@@ -162,6 +204,10 @@ final class RowImport {
                 Inserted result = Inserted.CODEC.decode(committed.result().value());
                 inserted += result.inserted();
                 present += result.present();
+                if (!committed.missing().isEmpty()) {
+                    cause = "the batch that begins here is committed, but not yet on " + committed.missing();
+                    stops.add(new Stop(lines.get(0).number(), Reason.UNCONFIRMED, cause));
+                }
                 result.problem()
                         .ifPresent(bad -> stops.add(
                                 new Stop(lines.get(bad.position()).number(), Reason.BAD_INPUT, bad.reason())));

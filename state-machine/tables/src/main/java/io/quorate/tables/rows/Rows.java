@@ -182,7 +182,7 @@ public final class Rows {
                                 + catalog.version() + "; run 'quorate shards upgrade " + shard + "' first");
             }
         });
-        return new RowImport(shards, info, progress).run(new JsonLines(in));
+        return new RowImport(shards, info, descriptions.size() > 1, progress).run(new JsonLines(in));
     }
 
     static List<Shape.Field> keyFields(TableInfo table) {

@@ -13,7 +13,9 @@ public final class RowsException extends RuntimeException {
         /** The schema accepts no imports, and nothing changed. */
         REFUSED,
         /** A shard did not do its part. The operation may be repeated. */
-        FAILED
+        FAILED,
+        /** Rows were inserted, but a synchronous standby has not confirmed them. The import may be repeated. */
+        UNCONFIRMED
     }
 
     private final Reason reason;

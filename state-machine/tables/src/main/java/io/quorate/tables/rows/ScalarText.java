@@ -7,23 +7,25 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.math.BigDecimal;
+import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Converts scalars to text and back. Text that could mean two values, or that would be rounded to an integer, is refused. */
 final class ScalarText {
     private static final int MAX_NUMBER_CHARS = 1000;
     private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
-    private static final Pattern SHORT_OFFSET = Pattern.compile("([+-]\\d\\d)(\\d\\d)?$");
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final List<Codec<Object>> CODECS =
             Arrays.stream(Scalar.values()).map(Codec::of).toList();
@@ -57,10 +59,16 @@ final class ScalarText {
             case BOOLEAN -> "true or false";
             case INT -> "an integer of 32 bits";
             case LONG -> "an integer of 64 bits";
-            case DOUBLE, DECIMAL -> "a number such as 1234.5";
+            case SHORT -> "an integer of 16 bits";
+            case BYTE -> "an integer from -128 to 127";
+            case BIG_INTEGER -> "an integer";
+            case DOUBLE, FLOAT, DECIMAL -> "a number such as 1234.5";
+            case DATE -> "a date such as 2030-01-31";
+            case TIME -> "a time of day such as 12:00:00";
+            case DATE_TIME -> "a time without a zone, such as 2030-01-31T12:00:00";
             case BYTES -> "bytes in Base64";
             case UUID -> "a UUID";
-            case INSTANT -> "a time with its zone, such as 2030-01-31T12:00:00Z";
+            case INSTANT, OFFSET_DATE_TIME -> "a time with its zone, such as 2030-01-31T12:00:00Z";
             case DURATION -> "a duration such as PT1M30S";
             case VOID -> "null";
         };
@@ -78,19 +86,20 @@ final class ScalarText {
             case DECIMAL -> decimal(text);
             case BYTES -> Bytes.wrap(Base64.getDecoder().decode(text));
             case UUID -> UUID.fromString(require(UUID_FORM.matcher(text).matches(), text));
-            case INSTANT -> instant(text);
+            case INSTANT -> Instant.parse(TimeText.iso(text));
+            case OFFSET_DATE_TIME -> OffsetDateTime.parse(TimeText.iso(text));
+            case DATE_TIME -> LocalDateTime.parse(TimeText.iso(text));
+            case DATE -> LocalDate.parse(text);
+            case TIME -> LocalTime.parse(text);
+            case SHORT -> Short.valueOf(BigInteger.valueOf(integer(text)).shortValueExact());
+            case BYTE -> Byte.valueOf(BigInteger.valueOf(integer(text)).byteValueExact());
+            case BIG_INTEGER -> new BigInteger(require(text.length() <= MAX_NUMBER_CHARS, text));
+            case FLOAT ->
+                Float.valueOf(
+                        require(!isFinite(text) || Float.isFinite(decimal(text).floatValue()), text));
             case DURATION -> Duration.parse(text);
             case VOID -> throw new IllegalArgumentException();
         };
-    }
-
-    /** Also accepts a space before the time, and the offsets +01 and +0100, as databases write them. */
-    private static Instant instant(String text) {
-        Matcher offset = SHORT_OFFSET.matcher(text);
-        String iso = offset.find()
-                ? text.substring(0, offset.end(1)) + ":" + Objects.requireNonNullElse(offset.group(2), "00")
-                : text;
-        return Instant.parse(iso.replace(' ', 'T'));
     }
 
     /** Accepts 12.0, as data frames write it, but only where the double that it came from was exact. */

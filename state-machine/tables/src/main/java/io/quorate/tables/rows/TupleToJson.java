@@ -50,7 +50,7 @@ final class TupleToJson {
     }
 
     /** The element of a trailing field that was left out. */
-    private static Bytes zero(Shape shape) {
+    static Bytes zero(Shape shape) {
         Object zero = shape.zero().orElseThrow(() -> new CodecException("the value is missing"));
         TupleWriter out = new TupleWriter();
         if (shape instanceof Scalar scalar) {
@@ -92,13 +92,14 @@ final class TupleToJson {
         }
     }
 
-    /** Decimals are strings, because most readers of JSON would round them. */
+    /** Decimals and big integers are strings, because most readers of JSON would round them. */
     private void scalar(Scalar scalar, String text) throws IOException {
         boolean literal =
                 switch (scalar) {
-                    case BOOLEAN, INT, LONG, VOID -> true;
-                    case DOUBLE -> ScalarText.isFinite(text);
-                    case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL -> false;
+                    case BOOLEAN, BYTE, SHORT, INT, LONG, VOID -> true;
+                    case DOUBLE, FLOAT -> ScalarText.isFinite(text);
+                    case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
+                    case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME -> false;
                 };
         if (literal) {
             json.writeRawValue(text);

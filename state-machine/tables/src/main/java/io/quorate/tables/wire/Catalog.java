@@ -12,6 +12,7 @@ import java.util.stream.Stream;
  * order of the declarations does not matter.
  *
  * @param imports whether {@link Reserved.Insert} is accepted
+ * @param options the names of the builder's further methods that are in force. An empty list is not stored, so the catalogs of 0.7 keep their bytes
  */
 public record Catalog(
         int version,
@@ -19,7 +20,13 @@ public record Catalog(
         List<IndexInfo> indexes,
         List<OutboxInfo> outboxes,
         List<CommandInfo> commands,
-        boolean imports) {
+        boolean imports,
+        List<String> options) {
+    /** The library's refusals of commands end with their codes. */
+    public static final String REFUSAL_CODES = "refusalCodes";
+
+    /** A handler's exception refuses its command. */
+    public static final String REFUSE_ON_EXCEPTION = "refuseOnException";
 
     private interface Named {
         String name();
@@ -42,6 +49,7 @@ public record Catalog(
         indexes = sorted(indexes);
         outboxes = sorted(outboxes);
         commands = sorted(commands);
+        options = options.stream().sorted().toList();
     }
 
     private static <T extends Named> List<T> sorted(List<T> items) {
@@ -62,7 +70,10 @@ public record Catalog(
                         compare("command", stored.commands, commands, (old, own) -> change(
                                         "request", old.request, own.request)
                                 .or(() -> change("result", old.result, own.result))),
-                        Stream.of("allowImports() was added or removed").filter(text -> imports != stored.imports))
+                        Stream.of("allowImports() was added or removed").filter(text -> imports != stored.imports),
+                        Stream.concat(options.stream(), stored.options.stream())
+                                .filter(option -> options.contains(option) != stored.options.contains(option))
+                                .map(option -> option + "() was added or removed"))
                 .flatMap(differences -> differences)
                 .toList();
     }

@@ -6,6 +6,7 @@ import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,6 +29,14 @@ public sealed interface Reserved {
      * @param limit from 1 to 10,000; a page also ends after about 1 MiB
      */
     record ReadRows(String table, Bytes keyPrefix, Optional<Bytes> after, int limit) implements Reserved {}
+
+    /** A query for the rows whose routing keys the constructor would change. It is answered with {@link Placed}, from 0.8. */
+    record Place(String table, List<Bytes> rows) implements Reserved {}
+
+    /** The new routing key of each such row, by its position from 0. */
+    record Placed(Map<Integer, Bytes> routingKeys) {
+        public static final Codec<Placed> CODEC = Codecs.NEWEST.of(Placed.class);
+    }
 
     /** A command that inserts the rows whose keys are absent, and runs no handler. It is answered with {@link Inserted}. */
     record Insert(String table, List<Bytes> rows) implements Reserved {}

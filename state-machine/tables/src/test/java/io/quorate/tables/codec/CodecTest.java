@@ -119,7 +119,7 @@ class CodecTest {
 
     record Tree(List<Tree> children) {}
 
-    record Floats(float value) {}
+    record Letter(char value) {}
 
     record Priced(BigDecimal price) {}
 
@@ -144,8 +144,8 @@ class CodecTest {
     @Test
     void typesThatCannotBeStoredAreNamed() {
         assertThatThrownBy(() -> Codecs.NEWEST.of(Tree.class)).hasMessageContainingAll("Tree.children", "recursive");
-        assertThatThrownBy(() -> Codecs.NEWEST.of(Floats.class))
-                .hasMessageStartingWith("Floats.value cannot be stored: float");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Letter.class))
+                .hasMessageStartingWith("Letter.value cannot be stored: char");
         assertThatThrownBy(() -> Codecs.NEWEST.of(Twice.class)).hasMessageContaining("an Optional of an Optional");
         assertThatThrownBy(() -> Codecs.NEWEST.key(Priced.class))
                 .hasMessageStartingWith("Priced.price cannot be in a key");

@@ -59,7 +59,7 @@ final class StandstillWatch {
         Optional<ProgressWatch.Finding> before = health.standsStill(now);
         Optional<Standstill> what = now.map(ProgressWatch.Finding::what);
         String name = shard.node().self() + "/" + shard.descriptor().shard();
-        if (!before.map(ProgressWatch.Finding::what).equals(what)) {
+        if (!before.map(ProgressWatch.Finding::what).equals(what) && !health.hasStopped()) {
             now.ifPresentOrElse(
                     finding -> log.warn("[{}] {}", name, finding.message()), () -> log.info("[{}] moves again", name));
         }

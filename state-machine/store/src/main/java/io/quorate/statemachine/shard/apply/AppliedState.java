@@ -107,6 +107,8 @@ public final class AppliedState {
     private volatile StateFacts facts;
     private volatile StoredTimers.Summary timers = StoredTimers.Summary.NONE;
     private volatile long idempotencyBytes;
+
+    private final RequestFailures handlerFailures;
     private volatile Optional<StoredVersionSteps> versionSteps = Optional.empty();
     private volatile boolean droppedIdempotencyKeys;
     private volatile OptionalLong oldestKeyMillisIfFull = OptionalLong.empty();
@@ -138,6 +140,7 @@ public final class AppliedState {
         this.application = application;
         this.stores = stores instanceof WitnessStore.Factory ? stores : OwnStores.of(stores, application, descriptor);
         this.live = live;
+        this.handlerFailures = new RequestFailures(descriptor.shard());
         this.verdicts = verdicts;
         this.journal = journal;
         this.fatalEntries = new FatalEntries(live, HeapShares.jvmBytes());
@@ -303,6 +306,7 @@ public final class AppliedState {
     public void reportTo(ShardMetrics metrics) {
         metrics.gauge("sessions", () -> facts.openSessions());
         metrics.gauge("timers", () -> timers.pending());
+        metrics.gauge("handler.failures.total", handlerFailures::ofHandlers);
         upkeep.reportTo(metrics);
     }
 
@@ -475,6 +479,7 @@ public final class AppliedState {
             reader.useOutcomes(replica.recentOutcomes());
             reader.useNumbering(replica::numbering);
             replica.reportTo(feed::record);
+            replica.reportFailuresTo(handlerFailures::ofHandler);
             replica.reportInheritedTo(feed::passOver);
             feed.jumpedTo(replica.position().lsn());
             pins.opened(store);

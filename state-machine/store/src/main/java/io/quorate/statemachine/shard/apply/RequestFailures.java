@@ -30,6 +30,7 @@ public final class RequestFailures {
     private static final long LOG_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final ShardId shard;
+    private final AtomicLong ofHandlers = new AtomicLong();
     private final AtomicLong nextLogNanos = new AtomicLong(System.nanoTime());
 
     public RequestFailures(ShardId shard) {
@@ -45,6 +46,16 @@ public final class RequestFailures {
     public Rejected ofCheck(Throwable failure) {
         report("check of a command", printable(failure));
         return rejection(failure);
+    }
+
+    /** Counts and logs a failure of {@code apply} that the application has turned into a refusal. */
+    void ofHandler(RuntimeException failure) {
+        ofHandlers.incrementAndGet();
+        logRarely("handler of a command", printable(failure));
+    }
+
+    long ofHandlers() {
+        return ofHandlers.get();
     }
 
     /**
@@ -102,11 +113,15 @@ public final class RequestFailures {
     }
 
     private void report(String call, Throwable failure) {
+        if (!(failure instanceof IllegalArgumentException)) {
+            logRarely(call, failure);
+        }
+    }
+
+    private void logRarely(String call, Throwable failure) {
         long now = System.nanoTime();
         long due = nextLogNanos.get();
-        if (!(failure instanceof IllegalArgumentException)
-                && now - due >= 0
-                && nextLogNanos.compareAndSet(due, now + LOG_EVERY_NANOS)) {
+        if (now - due >= 0 && nextLogNanos.compareAndSet(due, now + LOG_EVERY_NANOS)) {
             log.warn(
                     "[{}] the application's {} failed; further failures are not logged for 10 s", shard, call, failure);
         }

@@ -163,6 +163,11 @@ public final class ReplicaHealth {
         return !logBroken && !diverged && refusal.isEmpty();
     }
 
+    /** Returns true if the replica has halted or failed. It then stands still for that reason, and nothing hangs. */
+    public synchronized boolean hasStopped() {
+        return parked != null || refusal.isPresent() || logFailure != null;
+    }
+
     /** What stands still now, if anything; returns what did before. */
     public synchronized Optional<ProgressWatch.Finding> standsStill(Optional<ProgressWatch.Finding> now) {
         Optional<ProgressWatch.Finding> before = standstill;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ReplicaHealthTest {
@@ -56,5 +57,15 @@ class ReplicaHealthTest {
         assertThat(health.problem().orElseThrow()).contains("No space left").doesNotContain("already");
         health.logFailed(BROKEN);
         assertThat(health.problem().orElseThrow()).contains("Input/output error", "check the disk");
+    }
+
+    @Test
+    void aHaltedReplicaHasStoppedAndOneThatHangsHasNot() {
+        health.standsStill(Optional.of(new ProgressWatch.Finding(ProgressWatch.Standstill.APPLY, "apply hangs")));
+        assertThat(health.hasStopped()).isFalse();
+        health.park(new Lsn(7), 9, BROKEN);
+        assertThat(health.hasStopped()).isTrue();
+        health.unpark();
+        assertThat(health.hasStopped()).isFalse();
     }
 }

@@ -1,0 +1,183 @@
+package io.quorate.tables.rows;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.quorate.tables.codec.Codec;
+import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.log.Bytes;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalDateTime;
+import java.time.LocalTime;
+import java.time.OffsetDateTime;
+import java.time.ZonedDateTime;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The types that programs declare are stored, and an import reads what an export writes of them. */
+class OrdinaryTypesTest {
+    record Numbers(byte tiny, short small, float real, BigInteger huge) {}
+
+    record Times(LocalDate day, LocalTime time, LocalDateTime local, OffsetDateTime offset) {}
+
+    record Extremes(Instant at, Duration span, BigDecimal price, Map<String, Integer> counts) {}
+
+    sealed interface Outcome<T> {}
+
+    sealed interface Success<U> extends Outcome<U> {}
+
+    record Done<V>(V value) implements Success<V> {}
+
+    record Many<V>(V first) implements Outcome<List<V>> {}
+
+    record Declined<T>(String reason) implements Outcome<T> {}
+
+    enum Pending implements Outcome<Long> {
+        QUEUED {}
+    }
+
+    /** What Kotlin makes of {@code object Gone : Outcome<Nothing>}. */
+    @SuppressWarnings("rawtypes")
+    static final class Gone implements Outcome {
+        static final Gone INSTANCE = new Gone();
+    }
+
+    record Outcomes(List<? extends Outcome<Long>> counts, Outcome<List<String>> names) {}
+
+    record Stamp(Instant at) {}
+
+    record Sparse(int id, String text, Optional<Long> count, List<String> tags) {}
+
+    record Batch(List<Sparse> items) {}
+
+    record Raw(byte[] value) {}
+
+    record Zoned(ZonedDateTime value) {}
+
+    private static Bytes imported(Codec<?> codec, String json) {
+        TupleWriter row = new TupleWriter();
+        JsonToTuple.row((Shape.RecordOf) codec.shape(), json).forEach(row::raw);
+        return row.toBytes();
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <T> String exportedAndImported(T row) {
+        Codec<T> codec = Codecs.NEWEST.of((Class<T>) row.getClass());
+        String json =
+                TupleToJson.row((Shape.RecordOf) Shape.decode(codec.shape().encode()), codec.encode(row));
+        assertThat(codec.decode(imported(codec, json))).isEqualTo(row);
+        return json.replace('"', '\'');
+    }
+
+    @Test
+    void numbersAndTimesHavePinnedBytesAndJson() {
+        Numbers numbers = new Numbers((byte) -1, (short) 300, 0.1f, BigInteger.TWO.pow(64));
+        assertThat(exportedAndImported(numbers))
+                .isEqualTo("{'tiny':-1,'small':300,'real':0.1,'huge':'18446744073709551616'}");
+        assertThat(HexFormat.of()
+                        .formatHex(
+                                Codecs.NEWEST.of(Numbers.class).encode(numbers).toArray()))
+                .isEqualTo("13fe" + "16012c" + "21bfb99999a0000000" + "1d09010000000000000000");
+
+        OffsetDateTime at = OffsetDateTime.parse("1970-01-03T00:00:00.000000007+00:01");
+        Times times = new Times(at.toLocalDate(), LocalTime.MIDNIGHT, at.toLocalDateTime(), at);
+        assertThat(exportedAndImported(times))
+                .isEqualTo("{'day':'1970-01-03','time':'00:00','local':'1970-01-03T00:00:00.000000007','offset':'" + at
+                        + "'}");
+        assertThat(HexFormat.of()
+                        .formatHex(Codecs.NEWEST.of(Times.class).encode(times).toArray()))
+                .isEqualTo("1502" + "14" + "051502150700" + "0515021507153c00");
+    }
+
+    @Test
+    void extremeValuesComeBack() {
+        exportedAndImported(new Numbers(
+                Byte.MIN_VALUE,
+                Short.MAX_VALUE,
+                Float.NaN,
+                BigInteger.TEN.pow(600).negate()));
+        exportedAndImported(new Numbers((byte) 0, (short) 0, Float.MAX_VALUE, BigInteger.ZERO));
+        exportedAndImported(new Times(LocalDate.MIN, LocalTime.MAX, LocalDateTime.MIN, OffsetDateTime.MIN));
+        exportedAndImported(new Times(LocalDate.MAX, LocalTime.MIN, LocalDateTime.MAX, OffsetDateTime.MAX));
+        exportedAndImported(
+                new Extremes(Instant.MIN, Duration.ofSeconds(Long.MIN_VALUE), new BigDecimal("1E+1000"), Map.of()));
+        exportedAndImported(new Extremes(
+                Instant.MAX,
+                Duration.ofSeconds(Long.MAX_VALUE, 999_999_999),
+                new BigDecimal("-1E-1000"),
+                Map.of("k".repeat(60_000), 1)));
+    }
+
+    @Test
+    void aGenericSealedInterfacePassesItsArgumentsToRecordsAndPermitsEnumsAndSingletons() {
+        @SuppressWarnings("unchecked")
+        Outcome<Long> gone = Gone.INSTANCE;
+        Outcomes outcomes =
+                new Outcomes(List.of(new Done<>(7L), new Declined<>("no"), Pending.QUEUED, gone), new Many<>("ann"));
+        assertThat(exportedAndImported(outcomes))
+                .isEqualTo(
+                        "{'counts':[{'Done':{'value':7}},{'Declined':{'reason':'no'}},{'Pending':{'constant':'QUEUED'}},"
+                                + "{'Gone':{}}],'names':{'Many':{'first':'ann'}}}");
+    }
+
+    @Test
+    void anImportedRowIsNoLargerThanTheStoredOne() {
+        Codec<Batch> codec = Codecs.NEWEST.of(Batch.class);
+        Batch batch = new Batch(
+                List.of(new Sparse(0, "", Optional.empty(), List.of()), new Sparse(1, "", Optional.of(0L), List.of())));
+        assertThat(imported(codec, exportedAndImported(batch).replace('\'', '"')))
+                .isEqualTo(codec.encode(batch));
+    }
+
+    @Test
+    void aTypeThatCannotBeStoredNamesItsReplacement() {
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Raw.class)).hasMessageEndingWith("use Bytes");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Zoned.class)).hasMessageEndingWith("OffsetDateTime can be stored");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2030-01-31T13:00+01:00",
+                "2030-01-31T12:00Z",
+                "2030-01-31 13:00:00 +01:00",
+                "2030-01-31 07:00:00.0000000 -0500",
+                "2030-01-31 12:00:00 UTC",
+                "2030-01-31t12:00:00,000z",
+                "2030-01-31 13:00:00 +0100 CET",
+                "2030-01-31T13:00+01:00[Europe/Oslo]",
+                "2030-01-31 13:00:00 Europe/Oslo",
+                "Thu, 31 Jan 2030 12:00:00 GMT"
+            })
+    void aTimeWithOneMeaningIsRead(String text) {
+        Codec<Stamp> codec = Codecs.NEWEST.of(Stamp.class);
+        assertThat(codec.decode(imported(codec, "{\"at\":\"" + text + "\"}")).at())
+                .hasToString("2030-01-31T12:00:00Z");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "2030-01-31 12:00",
+                "2030-01-31 12:00:00 CST",
+                "2030-01-31 12:00:00 GMT+01",
+                "2030-02-30 12:00:00 UTC",
+                "2030-10-27 02:30:00 Europe/Oslo",
+                "2030-01-31 12:00:00 Europe/Atlantis"
+            })
+    void aTimeWithSeveralMeaningsOrNoneIsRefused(String text) {
+        assertThatThrownBy(() -> imported(Codecs.NEWEST.of(Stamp.class), "{\"at\":\"" + text + "\"}"))
+                .hasMessageStartingWith("field at: expected a time with its zone");
+    }
+}

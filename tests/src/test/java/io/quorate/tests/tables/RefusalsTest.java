@@ -1,0 +1,213 @@
+package io.quorate.tests.tables;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.store.BatchTransaction;
+import io.quorate.statemachine.store.Keyspace;
+import io.quorate.statemachine.store.StateBatch;
+import io.quorate.tables.Index;
+import io.quorate.tables.Refusal;
+import io.quorate.tables.Request;
+import io.quorate.tables.Schema;
+import io.quorate.tables.Table;
+import io.quorate.tables.TableApplication;
+import io.quorate.tables.TableClient;
+import io.quorate.tables.Writes;
+import io.quorate.tests.kit.ShardDriver;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.IdempotencyKey;
+import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.LogRecord;
+import io.quorate.wal.log.Lsn;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** The codes of refusals, and the exceptions of handlers that become refusals. */
+class RefusalsTest {
+    record Item(String name) {}
+
+    enum Step {
+        NOTHING,
+        REFUSE,
+        INSERT_AGAIN,
+        FAIL,
+        FAIL_IN_VISITOR,
+        ERROR,
+        USE_LATER_TABLE,
+        USE_INDEX,
+        SWALLOW
+    }
+
+    sealed interface Call<R> extends Request<R> {}
+
+    record Add(String name, Step then) implements Call<Void> {}
+
+    record Browse(String name, int limit) implements Call<Integer> {}
+
+    private static final Table<Item, Item> ITEMS = Table.of("items", Item.class, Item.class);
+    private static final Index<Item> BY_NAME = ITEMS.index("by-name", "name");
+    private static final Table<Item, Item> LATER = Table.of("later", Item.class, Item.class);
+
+    static final Schema SCHEMA = Schema.builder("shelf", Call.class)
+            .table(ITEMS)
+            .command(Add.class, RefusalsTest::add)
+            .query(Browse.class, (it, state) -> state.page(ITEMS.where(it.name()), Optional.empty(), it.limit())
+                    .rows()
+                    .size())
+            .version(2)
+            .refuseOnException()
+            .refusalCodes()
+            .version(3)
+            .table(LATER)
+            .index(BY_NAME)
+            .build();
+
+    private final ShardDriver shard = ShardDriver.of(() -> new TableApplication(SCHEMA), 1);
+    private final TableClient client = TableClient.of(SCHEMA, shard::append, shard::query);
+
+    private static Void add(Add add, Writes state) {
+        Item item = state.put(ITEMS, new Item(add.name()));
+        switch (add.then()) {
+            case REFUSE -> throw new Refusal("sold-out", "none is left");
+            case INSERT_AGAIN -> state.insert(ITEMS, item);
+            case FAIL -> state.get(ITEMS, new Item("absent")).orElseThrow();
+            case FAIL_IN_VISITOR -> state.scan(ITEMS.all(), each -> Integer.parseInt(each.name()) > 0);
+            case ERROR -> throw new StackOverflowError();
+            case USE_LATER_TABLE -> state.put(LATER, item);
+            case USE_INDEX -> state.first(BY_NAME.all());
+            case SWALLOW -> swallow(() -> state.get(ITEMS, new Item("unreadable")));
+            default -> {}
+        }
+        return null;
+    }
+
+    private static boolean swallow(Runnable read) {
+        try {
+            read.run();
+            return true;
+        } catch (RuntimeException e) {
+            return false;
+        }
+    }
+
+    private Refusal refusalOf(Request<?> request) {
+        return catchThrowableOfType(Refusal.class, () -> client.call(request));
+    }
+
+    @AfterEach
+    void close() {
+        shard.close();
+    }
+
+    @Test
+    void theCodesOfHandlersAndOfQueriesNeedNoDeclaration() {
+        Refusal refusal = refusalOf(new Add("tea", Step.REFUSE));
+        assertThat(refusal).hasMessage("none is left");
+        assertThat(refusal.code()).contains("sold-out");
+        assertThat(refusalOf(new Browse("tea", 0)).code()).contains(Refusal.BAD_REQUEST);
+        assertThatThrownBy(() -> new Refusal("Sold out", "none is left")).isInstanceOf(IllegalArgumentException.class);
+    }
+
+    @Test
+    void theLibrarysRefusalsOfCommandsGainTheirCodesWithTheVersionThatAsksForThem() {
+        Add twice = new Add("tea", Step.INSERT_AGAIN);
+        String text = "table items already has a row with this key";
+        assertThat(shard.apply(SCHEMA.encode(twice)).value().utf8()).isEqualTo(text);
+        shard.upgrade(2);
+        assertThat(shard.apply(SCHEMA.encode(twice)).value().utf8()).isEqualTo(text + " [code: duplicate-key]");
+        assertThat(refusalOf(twice)).hasMessage(text);
+        assertThat(refusalOf(twice).code()).contains(Refusal.DUPLICATE_KEY);
+    }
+
+    @Test
+    void anExceptionUndoesItsCommandAndTheShardGoesOn() {
+        shard.upgrade(2);
+        Map<Bytes, Bytes> before = shard.state();
+        Refusal refusal = refusalOf(new Add("tea", Step.FAIL));
+        assertThat(refusal).hasMessage("the handler of Add threw java.util.NoSuchElementException");
+        assertThat(refusal.code()).contains(Refusal.HANDLER_FAILED);
+        assertThat(refusalOf(new Add("tea", Step.FAIL_IN_VISITOR))).hasMessageEndingWith("NumberFormatException");
+        assertThat(shard.state()).isEqualTo(before);
+
+        client.call(new Add("tea", Step.NOTHING));
+        shard.crash();
+        assertThat(client.call(new Browse("tea", 1))).isOne();
+    }
+
+    @Test
+    void anExceptionHaltsBeforeThatVersion() {
+        assertThatThrownBy(() -> client.call(new Add("tea", Step.FAIL)))
+                .isNotInstanceOf(Refusal.class)
+                .hasStackTraceContaining("NoSuchElementException");
+    }
+
+    @Test
+    void anErrorStillHalts() {
+        shard.upgrade(2);
+        assertThatThrownBy(() -> client.call(new Add("tea", Step.ERROR)))
+                .isNotInstanceOf(Refusal.class)
+                .hasStackTraceContaining("StackOverflowError");
+    }
+
+    @Test
+    void aTableOfALaterVersionStillHaltsBecauseAnOlderBuildWouldApplyTheCommand() {
+        shard.upgrade(2);
+        assertThatThrownBy(() -> client.call(new Add("tea", Step.USE_LATER_TABLE)))
+                .isNotInstanceOf(Refusal.class)
+                .hasStackTraceContaining("check version() first");
+    }
+
+    @Test
+    void aFailureOfTheStoreHaltsEvenIfTheHandlerSwallowsIt() {
+        RuntimeException broken = new IllegalStateException("the disk is gone");
+        StateView disk = new StateView() {
+            @Override
+            public Optional<Bytes> get(Bytes key) {
+                if (key.utf8().contains("unreadable") || key.utf8().contains("absent")) {
+                    throw broken;
+                }
+                return Optional.empty();
+            }
+
+            @Override
+            public void scan(Bytes from, Optional<Bytes> to, Visitor visitor) {}
+
+            @Override
+            public void scanReverse(Bytes from, Optional<Bytes> to, Visitor visitor) {}
+        };
+        for (Step step : new Step[] {Step.FAIL, Step.SWALLOW}) {
+            BatchTransaction transaction = new BatchTransaction(disk, new StateBatch(), Keyspace.USER, () -> 2);
+            LogEntry entry = new LogEntry(
+                    new Lsn(1), 1, 1, LogRecord.sessionless(EntryKind.USER, SCHEMA.encode(new Add("tea", step))));
+            assertThatThrownBy(() -> new TableApplication(SCHEMA).apply(entry, transaction))
+                    .hasCause(broken);
+        }
+    }
+
+    @Test
+    void anIdempotencyKeyRemembersEachRefusalExceptThatForAnUnreadyIndex() {
+        client.call(new Add("tea", Step.NOTHING));
+        shard.beginUpgrade(3);
+        Bytes early = SCHEMA.encode(new Add("jam", Step.USE_INDEX));
+        IdempotencyKey key = new IdempotencyKey("early");
+        assertThat(((Committed) shard.append(early, key)).result().value().utf8())
+                .endsWith("[code: index-not-ready]");
+        Bytes refused = SCHEMA.encode(new Add("jam", Step.REFUSE));
+        AppendOutcome refusal = shard.append(refused, new IdempotencyKey("refused"));
+
+        shard.upgrade(3);
+        Committed accepted = (Committed) shard.append(early, key);
+        assertThat(accepted.result().refused()).isFalse();
+        shard.crash();
+        assertThat(shard.append(early, key)).isEqualTo(accepted);
+        assertThat(shard.append(refused, new IdempotencyKey("refused"))).isEqualTo(refusal);
+    }
+}
