@@ -5,9 +5,17 @@ import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.host.ShardShipping;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.EntryKind;
+import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.Compression;
+import io.quorate.wal.ship.ShipRequest;
+import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -100,6 +108,25 @@ class ProtectionLapsesTest {
         nodes.run("standby detach s --yes" + atA);
         nodes.stop("b");
         nodes.startAt("b", addresses.get(1));
+        nodes.eventually("status" + atB);
+    }
+
+    @Test
+    void aStandbyWithAPartOfTheStateIsReportedWithoutItsPrimary() throws IOException {
+        nodes.run("standby create part --replicas 1" + atB);
+        List<ShippedState> parts = new ArrayList<>();
+        nodes.replica("a", "s").orElseThrow().shipping().copyState(1, 1 << 20, parts::add);
+        LogRecord first = LogRecord.sessionless(EntryKind.STATE, parts.get(0).encode(Compression.NONE));
+        ShipRequest request = new ShipRequest(new ShardId("part"), 0, Lsn.ZERO, first);
+        ShardShipping standby = nodes.replica("b", "part").orElseThrow().shipping();
+        standby.follow(request, LocalCluster.TIMEOUT).join();
+        await().atMost(LocalCluster.TIMEOUT).until(() -> standby.standing().copying());
+
+        nodes.stopInOrder("b");
+        nodes.startAt("b", addresses.get(1));
+        awaitDegraded("has only a part of its primary's state", atB);
+
+        nodes.run("shards remove part --yes" + atB);
         nodes.eventually("status" + atB);
     }
 

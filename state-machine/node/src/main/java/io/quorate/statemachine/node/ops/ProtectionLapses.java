@@ -238,7 +238,10 @@ public final class ProtectionLapses {
             return lapses;
         }
         if (standing.standby()) {
-            silentPrimary(shard).or(() -> demotedLate(shard, standing)).ifPresent(lapses::add);
+            silentPrimary(shard)
+                    .or(() -> StandbyLapses.ofPartialCopy(id, standing))
+                    .or(() -> demotedLate(shard, standing))
+                    .ifPresent(lapses::add);
         }
         shard.shipping()
                 .endedArchive()

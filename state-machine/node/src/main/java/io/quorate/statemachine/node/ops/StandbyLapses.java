@@ -69,6 +69,23 @@ final class StandbyLapses {
                         giveUp("standby", "promote", id.value()).explained("If the primary is lost, continue here.")));
     }
 
+    /** Reports a standby whose copy has broken off. That is in its state, so it needs no news of a primary, which a restart forgets. */
+    static Optional<Lapse> ofPartialCopy(ShardId id, Standing standing) {
+        if (!standing.copying()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Lapse(
+                id,
+                "standby",
+                "this standby has only a part of its primary's state, so it can be neither read nor promoted",
+                List.of(
+                        WAIT,
+                        CHECK_PRIMARY,
+                        inspect("If the primary no longer lists this standby, attach it again."),
+                        giveUp("shards", "remove", id.value())
+                                .explained("If the primary is lost, remove this standby, and restore a backup."))));
+    }
+
     /** Reports a standby whose primary another shard of its cluster has replaced. A promotion would make both writable. */
     private static Lapse ofBypassed(ShardId id, UUID group, ShardId successor) {
         NextAction attach = run("standby", "attach", successor.value(), "{standby}", "--as", id.value());
