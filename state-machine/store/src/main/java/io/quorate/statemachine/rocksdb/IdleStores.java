@@ -37,6 +37,7 @@ public final class IdleStores {
     private final LongSupplier nanoTime;
     private final BooleanSupplier diskFull;
     private final int keptOpen;
+    private volatile long reserveBytes = RocksDbStateStore.DEFAULT_RESERVE_BYTES;
 
     /** @deprecated This ignores the node's heap budget. Pass its {@link HeapShares}. */
     @Deprecated
@@ -56,6 +57,12 @@ public final class IdleStores {
         this.keptOpen = keptOpen;
     }
 
+    /** Sets the free space that a large entry must leave on the disk, for the stores that it takes over from now on. */
+    public IdleStores leavingFree(long bytes) {
+        reserveBytes = bytes;
+        return this;
+    }
+
     /**
      * Takes over a store. Other kinds than RocksDB are returned as they are.
      *
@@ -69,7 +76,7 @@ public final class IdleStores {
             return store;
         }
         makeRoom();
-        ReopeningStore managed = new ReopeningStore(rocks, this, quiet, backlog, failed);
+        ReopeningStore managed = new ReopeningStore(rocks.leavingFree(reserveBytes), this, quiet, backlog, failed);
         opened(managed);
         return managed;
     }

@@ -43,6 +43,8 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     private static final long MIN_DEAD_BYTES = 8 << 20;
 
     private static final int MAX_RECLAIM_ROUNDS = 4;
+    /** For a store that no node manages. */
+    static final long DEFAULT_RESERVE_BYTES = 64 << 20;
 
     /** After each new range tombstone, the next read sorts all those of the memtable again. A flush ends that. */
     private static final int RANGES_PER_FLUSH = 256;
@@ -71,6 +73,7 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
     private volatile Optional<Thread> partsWriter = Optional.empty();
     private volatile Optional<BatchHeap.Share> heapShare = Optional.empty();
     private LongSupplier freeDiskBytes;
+    private volatile long reserveBytes = DEFAULT_RESERVE_BYTES;
 
     private final ParallelReads reads;
     private final StoreShaper shaper;
@@ -145,11 +148,12 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
         Consumer<StateStoreException> listener = onDamage;
         StallClock stallsSoFar = stalls;
         DeadBytes deadSoFar = dead;
+        long reserve = reserveBytes;
         return reopener.andThen(reopened -> {
             reopened.reportDamageTo(listener);
             reopened.stalls = stallsSoFar;
             reopened.dead = deadSoFar;
-            return reopened;
+            return reopened.leavingFree(reserve);
         });
     }
 
@@ -307,6 +311,16 @@ final class RocksDbStateStore implements ManagedStore, StagingStore, WriteBuffer
 
     long freeDiskBytes() {
         return freeDiskBytes.getAsLong();
+    }
+
+    /** Returns the free space that a large entry must leave. */
+    long reserveBytes() {
+        return reserveBytes;
+    }
+
+    RocksDbStateStore leavingFree(long bytes) {
+        reserveBytes = bytes;
+        return this;
     }
 
     void measureDiskWith(LongSupplier freeBytes) {

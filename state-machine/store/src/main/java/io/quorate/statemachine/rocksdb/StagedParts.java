@@ -32,6 +32,9 @@ final class StagedParts implements Staging {
     /** A smaller batch is not what fills a disk. */
     private static final long UNCHECKED_BYTES = 64 << 20;
 
+    /** A smaller batch that was undone is left to RocksDB's ordinary compactions. */
+    private static final long RECLAIMED_BYTES = 16 << 20;
+
     private enum Phase {
         GATHERING,
         COMPLETING,
@@ -51,6 +54,10 @@ final class StagedParts implements Staging {
     private DeletedRanges lastRanges = DeletedRanges.NONE;
     private boolean hasParts;
     private long writtenBytes;
+    /** The keys of all parts, and those that they put. Each is in the undo log, and is written once more by an undo. */
+    private long keyBytes;
+
+    private long putKeyBytes;
 
     StagedParts(
             RocksDbStateStore store,
@@ -82,10 +89,11 @@ final class StagedParts implements Staging {
                 hasParts = true;
                 reads.freeze();
             }
-            checkRoom();
+            byte[] encoded = encoder.encode(ranges, part, keyspace);
+            checkRoom(part.changes(keyspace), encoded.length);
             UndoLog log = logs.computeIfAbsent(keyspace, any -> new UndoLog(directory.resolve("UNDO-" + keyspace)));
             log.append(ranges, part.changes(keyspace).keySet());
-            writePart(keyspace, ranges, part);
+            writePart(ranges, part, encoded);
             return new Point(keyspace, reads.acquireWithParts(), log.end());
         } catch (IOException e) {
             throw StoreErrors.failed("writing a large entry to", directory, e);
@@ -94,17 +102,30 @@ final class StagedParts implements Staging {
         }
     }
 
-    /** An entry that writes without end must not take the disk from the node's other shards. */
-    private void checkRoom() {
-        long freeBytes = writtenBytes > UNCHECKED_BYTES ? store.freeDiskBytes() : Long.MAX_VALUE;
-        if (writtenBytes > freeBytes) {
-            throw new IllegalStateException("the entry has written " + (writtenBytes >> 20) + " MiB, and the disk of "
-                    + directory + " has only " + (freeBytes >> 20) + " MiB left; make room and restart the node");
+    /**
+     * An entry that writes without end must not take the reserve, on which the node's other shards depend. Besides what it has written, it
+     * needs room for its undo, and for a compaction that rewrites both. Deletions get more room unchecked, because they relieve a full disk.
+     */
+    private void checkRoom(Map<Bytes, Optional<Bytes>> changes, long partBytes) {
+        changes.forEach((key, value) -> {
+            keyBytes += key.length();
+            putKeyBytes += value.isPresent() ? key.length() : 0;
+        });
+        long entryBytes = writtenBytes + partBytes;
+        if (entryBytes + 2 * putKeyBytes <= UNCHECKED_BYTES) {
+            return;
+        }
+        long freeBytes = store.freeDiskBytes();
+        long neededBytes = entryBytes + 2 * keyBytes + partBytes;
+        if (neededBytes > freeBytes - store.reserveBytes()) {
+            throw new IllegalStateException("the entry has written " + (entryBytes >> 20) + " MiB and needs "
+                    + (neededBytes >> 20) + " MiB more besides the reserve of " + (store.reserveBytes() >> 20)
+                    + " MiB, but the disk of " + directory + " has only " + (freeBytes >> 20)
+                    + " MiB left; make room and restart the node");
         }
     }
 
-    private void writePart(Keyspace keyspace, DeletedRanges ranges, StateBatch part) {
-        byte[] encoded = encoder.encode(ranges, part, keyspace);
+    private void writePart(DeletedRanges ranges, StateBatch part, byte[] encoded) {
         writtenBytes += encoded.length;
         store.writePart(ranges, part, encoded);
     }
@@ -143,18 +164,34 @@ final class StagedParts implements Staging {
 
     @Override
     public void close() {
+        boolean failed = hasParts && phase != Phase.ENDED;
         try {
-            if (hasParts && phase != Phase.ENDED) {
-                undoAll();
+            try {
+                if (failed) {
+                    undoAll();
+                }
+            } finally {
+                phase = Phase.ENDED;
+                List.copyOf(points).forEach(Point::close);
+                heap.release();
+            }
+            deleteLogs();
+            if (failed && writtenBytes >= RECLAIMED_BYTES) {
+                whileOpen(this::reclaim);
             }
         } finally {
-            phase = Phase.ENDED;
-            List.copyOf(points).forEach(Point::close);
-            heap.release();
             store.stagingEnded(hasParts);
             afterClose.run();
         }
-        deleteLogs();
+    }
+
+    /**
+     * Frees the space of an undone batch before a checkpoint can link its tables. The replica halts, so no later write would start a
+     * compaction. It rewrites no more than the batch has written, and so takes about as long.
+     */
+    private void reclaim() {
+        store.flush(true);
+        store.reclaim(Math.min(writtenBytes, store.freeDiskBytes() - store.reserveBytes()));
     }
 
     /** After a failure, readers keep the snapshot from before the first part. */
@@ -242,7 +279,7 @@ final class StagedParts implements Staging {
         }
 
         private void writeRestored() {
-            writePart(keyspace, DeletedRanges.NONE, restored);
+            writePart(DeletedRanges.NONE, restored, encoder.encode(DeletedRanges.NONE, restored, keyspace));
             restored = new StateBatch();
         }
 

@@ -18,13 +18,17 @@ import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.statemachine.store.StateStore;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
+import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -211,6 +215,59 @@ class LargeEntryTest {
                 .isInstanceOf(ApplyFailedException.class)
                 .hasMessageContaining("has only 10 MiB left");
         assertThat(digest(store, Keyspace.USER).keys()).isEqualTo(3);
+    }
+
+    /** Gives the store a disk of this size for itself, and returns the least free space that it has seen there. */
+    private AtomicLong diskOf(long sizeBytes, long reserveBytes) {
+        AtomicLong least = new AtomicLong(sizeBytes);
+        store.leavingFree(reserveBytes).measureDiskWith(() -> {
+            long freeBytes = sizeBytes - usedBytes();
+            least.accumulateAndGet(freeBytes, Math::min);
+            return freeBytes;
+        });
+        return least;
+    }
+
+    private long usedBytes() {
+        return Stream.of(directory.resolve("live").toFile().listFiles())
+                .mapToLong(File::length)
+                .sum();
+    }
+
+    private static Command longKeys(long count) {
+        return ok(state -> {
+            for (int i = 0; i < count; i++) {
+                state.put(States.noise(i, 4000), Bytes.EMPTY);
+            }
+        });
+    }
+
+    @Test
+    void anEndlessEntryHaltsBeforeItOrItsUndoTakesTheReserveAndItsSpaceReturns() {
+        AtomicLong leastFree = diskOf(330 << 20, 200 << 20);
+        replica.commit(fill("a/", 3, VALUE));
+
+        assertThatThrownBy(() -> replica.apply(longKeys(Long.MAX_VALUE)))
+                .isInstanceOf(ApplyFailedException.class)
+                .hasMessageContaining("the reserve of 200 MiB");
+
+        assertThat(leastFree).hasValueGreaterThan(200 << 20);
+        assertThat(usedBytes()).isLessThan(2 << 20);
+        assertThat(digest(store, Keyspace.USER).keys()).isEqualTo(3);
+    }
+
+    @Test
+    void aLargeEntryThatFitsIsApplied() {
+        diskOf(330 << 20, 200 << 20);
+        replica.commit(longKeys(5800));
+        assertThat(digest(store, Keyspace.USER).keys()).isEqualTo(5800);
+    }
+
+    @Test
+    void aLargeDeletionMayUseTheReserve() {
+        diskOf(10 << 20, 200 << 20);
+        replica.commit(ok(state -> IntStream.range(0, 5800).forEach(i -> state.delete(States.noise(i, 4000)))));
+        assertThat(store.position().index()).isZero();
     }
 
     @Test

@@ -104,7 +104,7 @@ public final class ShardHost implements ShardDirectory, AutoCloseable {
                 settings,
                 directory,
                 disk,
-                new IdleStores(disk::isFull, heap),
+                new IdleStores(disk::isFull, heap).leavingFree(settings.diskReserveBytes()),
                 executors,
                 addresses,
                 connections.peers(),
