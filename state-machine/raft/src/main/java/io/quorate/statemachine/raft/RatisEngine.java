@@ -184,9 +184,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
 
     @Override
     public void inspect(UUID group) throws IOException {
-        if (host.file(group).state() == ShardFile.State.OPEN) {
-            directory.checkHasVote(group);
-        }
+        directory.ensureVote(group, host.file(group).state() == ShardFile.State.CREATING);
         directory.scan(group);
         new PurgedSegments(directory.of(group)).free();
     }
@@ -323,6 +321,7 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         FirstState first = host.firstState(group);
         if (holds(group)) {
             groups.remove(group); // if an earlier attempt could not close it: the scan would cut a log that is in use
+            directory.ensureVote(group, creating);
             directory.scan(group);
         } else if (first.fingerprint().isPresent()) {
             RaftLogScanner.format(first.directory(), FirstState.TERM);

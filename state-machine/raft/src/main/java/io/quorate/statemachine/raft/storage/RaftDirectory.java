@@ -79,12 +79,25 @@ public record RaftDirectory(Path root, int maxEntryBytes) {
         }
     }
 
-    /** Fails if a group that has run has lost all of its log directory, which a scan would take for a new group. */
-    public void checkHasVote(UUID group) throws IOException {
+    /**
+     * Makes sure that a group has a record of its votes. Ratis would refuse a directory without one, or empty it. A creation that was
+     * interrupted before that record has promised nothing, so it is finished here, and nothing is deleted.
+     *
+     * @param creating true if the replica's creation has not ended
+     * @throws IOException for damage if the group has run, because a scan would take it for a new one
+     */
+    public void ensureVote(UUID group, boolean creating) throws IOException {
         Path current = of(group).resolve("current");
-        if (Files.notExists(current.resolve("raft-meta")) && Files.notExists(current.resolve(VoteMirror.FILE_NAME))) {
+        if (Files.exists(current.resolve("raft-meta")) || Files.exists(current.resolve(VoteMirror.FILE_NAME))) {
+            return;
+        }
+        Path checkpoints = of(group).resolve("sm");
+        if (!creating || new CheckpointStorage(checkpoints).newest().isPresent()) {
             throw DiskErrors.damage("the record of its votes in " + current + " is gone");
         }
+        RaftLogScanner.inspect(of(group), new ScanBounds(-1, -1, maxEntryBytes)); // It refuses any trace of an entry.
+        DurableFiles.createDirectories(checkpoints);
+        RaftLogScanner.format(of(group), NO_VOTE.term());
     }
 
     public void scrub(UUID group, LongConsumer bytesRead) throws IOException {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.raft.sync;
 
 import io.quorate.wal.engine.CopyRoom;
+import io.quorate.wal.io.DiskErrors;
 import io.quorate.wal.io.DurabilityException;
 import io.quorate.wal.io.DurableFiles;
 import java.io.IOException;
@@ -108,7 +109,7 @@ public final class SnapshotInstallSync {
         List<Path> former = formerDirectories(parent);
         if (!Files.exists(snapshots) && !former.isEmpty()) {
             if (former.size() > 1) {
-                throw new IOException(
+                throw DiskErrors.damage(
                         "no " + snapshots + " but several former ones: " + former
                                 + "; an interrupted installation leaves one. Move the right one to that name, remove the others");
             }
