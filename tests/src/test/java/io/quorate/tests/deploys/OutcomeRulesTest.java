@@ -171,7 +171,7 @@ class OutcomeRulesTest {
         "put:a:1 answer:short, put:a:1 answer:longer, true",
         "refuse:no, put:a:1 timer:t:5 refuse:never, true",
         "range:x:y, delete:x0 delete:x1, true",
-        "timer:t:5, timer:t:9 timer:t:5 cancel:unknown, true",
+        "timer:t:5 put:a:1, put:a:1 timer:t:5 cancel:unknown, true",
         "answer:ok, refuse:no, false",
         "put:a:1, put:a:2, false",
         "put:a:1, put:b:1, false",
@@ -180,6 +180,7 @@ class OutcomeRulesTest {
         "delete:x0, answer:ok, false",
         "range:z:zz, range:z:z998, false",
         "timer:t:5, timer:t:6, false",
+        "timer:t:5 timer:u:6, timer:u:6 timer:t:5, false",
         "cancel:old, answer:ok, false"
     })
     void onlyWhatAnEntryDidToTheStateCounts(String first, String edited, boolean isSame) {
@@ -208,13 +209,13 @@ class OutcomeRulesTest {
                         .get(Bytes.utf8("digest1"))
                         .orElseThrow()
                         .toArray()))
-                .isEqualTo("0006000059d430a027a0");
+                .isEqualTo("00060000b0c6ed456374");
         assertThat(hex.formatHex(log.get(2).encode().toArray(), 4, 64))
                 .isEqualTo(
-                        "0101004000000000000000010000000000000002000000000000000100000000000000000000000100000029000000010000d97fdfe9e9289019ab35");
-        assertThat(hex.formatHex(Files.readAllBytes(file), 0, 60))
+                        "010100400000000000000001000000000000000200000000000000010000000000000000000000010000002900000001000030729c8f24fc7b51d350");
+        assertThat(hex.formatHex(Files.readAllBytes(file), 204, 252))
                 .isEqualTo(
-                        "514f4a31ffffffffffffffff159627bc000000000000000034c044d6d2a8b0d10000000000000000000000000000000100003828af8023aeb270233e");
+                        "17cf7be8000000000000000034c044d6d2a8b0d10000000000000000000000000000000100008f1b6c255f827a91b8b9");
     }
 
     @Test
@@ -294,21 +295,30 @@ class OutcomeRulesTest {
     }
 
     @Test
-    void chainsThatBeganAtDifferentEntriesAreComparedByTheirDistance() {
+    void chainsThatBeganAtDifferentEntriesKeepTheirDistanceAcrossARestart() {
+        Path file = directory.resolve("journal");
         Replica leader = new Replica(UNCHANGED).leads(false, "put:tea:1");
-        Replica upgraded = new Replica(STRICT).follows();
-        StateBatch asRelease07 = new StateBatch();
-        asRelease07.delete(Keyspace.SYSTEM, Bytes.utf8("digest1"));
-        upgraded.store.write(asRelease07, upgraded.store.position());
-        upgraded.open();
+        upgradedFromRelease07(UNCHANGED, file)
+                .check
+                .align(leader.check.settled().orElseThrow());
+        Replica same = upgradedFromRelease07(UNCHANGED, file);
+        Replica edited = upgradedFromRelease07(STRICT, file);
 
-        upgraded.check.heard(leader.confirmed(), 1);
-        leader.leads(false, "put:tea:2");
-        upgraded.follows().check.heard(leader.confirmed(), 1);
-        assertThat(upgraded.check.isUnconfirmed()).isFalse();
         leader.leads(false, "put:wine:1");
-        assertThatThrownBy(() -> upgraded.follows().check.heard(leader.confirmed(), 1))
-                .hasMessageContaining("entry 3 ");
+        assertThatThrownBy(() -> edited.follows().check.heard(leader.confirmed(), 1))
+                .hasMessageContaining("entry 2 ");
+        same.follows().check.heard(leader.confirmed(), 1);
+        assertThat(same.check.isUnconfirmed()).isFalse();
+    }
+
+    /** Returns a replica that has opened a checkpoint of the whole log, without a digest. */
+    private Replica upgradedFromRelease07(UnaryOperator<String> build, Path journal) {
+        Replica replica = new Replica(build, new OutcomeCheck(journal)).follows();
+        StateBatch without = new StateBatch();
+        without.delete(Keyspace.SYSTEM, Bytes.utf8("digest1"));
+        replica.store.write(without, replica.store.position());
+        replica.open();
+        return replica;
     }
 
     @Test
@@ -347,7 +357,7 @@ class OutcomeRulesTest {
         List<OutcomeDigest> forSlot = leader.check.between(3001, 3003);
 
         leader.check.keepFrom(3999, 3001);
-        assertThat(Files.size(file)).isEqualTo(16 + 1000 * 44);
+        assertThat(Files.size(file)).isEqualTo(208 + 1000 * 44);
         assertThat(leader.check.between(2990, 3003)).hasSize(3).isEqualTo(forSlot);
         assertThat(new OutcomeCheck(file).newestConfirmed(false)).contains(leader.confirmed());
     }

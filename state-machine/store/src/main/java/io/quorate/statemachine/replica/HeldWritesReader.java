@@ -20,7 +20,7 @@ public final class HeldWritesReader implements LogSalvage.Entries {
 
     private static final int MAX_PARTS = 64;
     private static final Set<EntryKind> NO_WRITES =
-            EnumSet.of(EntryKind.SESSION_OPEN, EntryKind.SESSION_CLOSE, EntryKind.SESSION_TOUCH);
+            EnumSet.of(EntryKind.SESSION_OPEN, EntryKind.SESSION_CLOSE, EntryKind.SESSION_TOUCH, EntryKind.OUTCOME);
 
     private final LogChain applied;
     private final Optional<Place> checkpoint;

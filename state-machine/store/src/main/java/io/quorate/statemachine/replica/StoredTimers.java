@@ -265,7 +265,7 @@ public final class StoredTimers implements Timers {
                         .bytes32(id)
                         .raw(command)
                         .toBytes());
-        effects.scheduled(id, due, command, routingKey);
+        effects.scheduled(id, timer, command, routingKey);
         nextDueMillis = Math.min(nextDueMillis, due);
         pending++;
         changed = true;

@@ -22,7 +22,9 @@ import java.io.File;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
@@ -155,13 +157,21 @@ class LargeEntryTest {
     @Test
     void aRangeOfAllKeysLeavesTimersAndThePosition() {
         replica.commit(fill("a/", ROWS, VALUE), schedule("timer"));
-        StateDigest system = digest(store, Keyspace.SYSTEM);
+        Map<Bytes, Bytes> system = systemRowsButTheDigest();
 
         replica.commit(ok(state -> state.deleteRange(Bytes.EMPTY, Optional.empty())));
 
         assertThat(digest(store, Keyspace.USER).keys()).isZero();
-        assertThat(digest(store, Keyspace.SYSTEM).sha256()).isEqualTo(system.sha256());
+        assertThat(systemRowsButTheDigest()).isEqualTo(system);
         assertThat(digest(store, Keyspace.SYSTEM).position().index()).isOne();
+    }
+
+    /** Every entry changes the digest of the outcomes. */
+    private Map<Bytes, Bytes> systemRowsButTheDigest() {
+        Map<Bytes, Bytes> rows = new HashMap<>();
+        store.view(Keyspace.SYSTEM).scan(Bytes.EMPTY, Optional.empty(), (key, value) -> rows.put(key, value) == null);
+        assertThat(rows.remove(Bytes.utf8("digest1"))).isNotNull();
+        return rows;
     }
 
     @ParameterizedTest

@@ -31,14 +31,18 @@ final class OutcomeExchange {
     /**
      * @param leaderEpoch the epoch in which the sender leads; -1 if it does not
      * @param outcomes the sender's newest confirmed one. An answer also has that of the batch which the request named
+     * @param settled as {@link OutcomeCheck#settled}
      */
-    private record Report(UUID group, long leaderEpoch, List<BatchOutcome> outcomes) {
+    private record Report(UUID group, long leaderEpoch, List<BatchOutcome> outcomes, Optional<BatchOutcome> settled) {
         static void write(Encoder out, Report report) {
-            out.uuid(report.group).number(report.leaderEpoch).list(report.outcomes, BatchOutcome::write);
+            out.uuid(report.group)
+                    .number(report.leaderEpoch)
+                    .list(report.outcomes, BatchOutcome::write)
+                    .optional(report.settled, BatchOutcome::write);
         }
 
         static Report read(Decoder in) {
-            return new Report(in.uuid(), in.number(), in.list(BatchOutcome::read));
+            return new Report(in.uuid(), in.number(), in.list(BatchOutcome::read), in.optional(BatchOutcome::read));
         }
     }
 
@@ -51,11 +55,12 @@ final class OutcomeExchange {
             Stream<BatchOutcome> answers = asked.flatMap(theirs -> check.confirmedAt(theirs.index()).stream());
             List<BatchOutcome> outcomes = Stream.concat(answers, check.newestConfirmed(leads).stream())
                     .toList();
-            return new Report(id, leads ? group.epoch() : -1, outcomes);
+            return new Report(id, leads ? group.epoch() : -1, outcomes, check.settled());
         }
 
         void hear(Report report) {
             long leaderEpoch = report.leaderEpoch >= group.epoch() ? report.leaderEpoch : -1;
+            report.settled.ifPresent(driver.state().outcomes()::align);
             report.outcomes.forEach(theirs -> driver.compare(theirs, leaderEpoch));
         }
 
@@ -119,7 +124,7 @@ final class OutcomeExchange {
                 .thenApply(OutcomeExchange::decode)
                 .exceptionally(failure -> CompareCalls.isRefused(failure) || CompareCalls.isUnsupported(failure)
                         ? reports.keySet().stream()
-                                .map(id -> new Report(id, -1, List.of()))
+                                .map(id -> new Report(id, -1, List.of(), Optional.empty()))
                                 .toList()
                         : List.of())
                 .thenAcceptAsync(

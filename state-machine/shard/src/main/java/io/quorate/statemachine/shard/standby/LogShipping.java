@@ -186,7 +186,7 @@ public final class LogShipping implements ShardShipping {
         return new ShippedEntries(standing().history(), before, entries, skipped, steps, outcomesOf(entries));
     }
 
-    /** A few digests are enough, because each covers all before it. Writes from before the feature level stay readable for earlier releases. */
+    /** A few digests are enough, because each covers all before it. */
     private List<OutcomeDigest> outcomesOf(List<LogEntry> entries) {
         if (entries.isEmpty() || state.facts().versions().featureLevel() < VersionSupport.OUTCOMES) {
             return List.of();
@@ -196,9 +196,7 @@ public final class LogShipping implements ShardShipping {
                         entries.get(0).lsn().value(),
                         entries.get(entries.size() - 1).lsn().value());
         if (known.isEmpty()
-                || entries.stream()
-                        .anyMatch(entry -> entry.kind() == EntryKind.USER
-                                && entry.lsn().value() < known.get(0).origin())) {
+                || hasWriteBeforeRaise(entries, known.get(known.size() - 1).origin())) {
             return List.of();
         }
         int stride = known.size() / MAX_SHIPPED_OUTCOMES + 1;
@@ -206,6 +204,13 @@ public final class LogShipping implements ShardShipping {
                 .filter(at -> (known.size() - 1 - at) % stride == 0)
                 .mapToObj(known::get)
                 .toList();
+    }
+
+    /** The last writes before the feature level must stay readable for earlier releases, which can restore an archive up to there. */
+    private static boolean hasWriteBeforeRaise(List<LogEntry> entries, long origin) {
+        int at = (int) Math.max(0, origin - entries.get(0).lsn().value());
+        return entries.get(at).kind() == EntryKind.VERSIONS
+                && entries.subList(0, at).stream().anyMatch(entry -> entry.kind() == EntryKind.USER);
     }
 
     @Override

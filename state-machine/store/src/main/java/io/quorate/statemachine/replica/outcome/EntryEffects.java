@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * Sums up the changes of one entry. Only the last change of each key or timer counts, and their order does not. Replicas of different releases
+ * Sums up the changes of one entry. Only the last change of each key or timer counts, and the order of keys does not. Replicas of different releases
  * compare these sums, so every constant here is part of a format. An instance is owned by the thread that applies.
  */
 public final class EntryEffects implements ChangeObserver {
@@ -35,8 +35,9 @@ public final class EntryEffects implements ChangeObserver {
         note(hash(RANGE, first), to.isPresent() ? checksum(to.get()) : ABSENT);
     }
 
-    public void scheduled(Bytes id, long dueMillis, Bytes command, Bytes routingKey) {
-        note(hash(TIMER, id), mix(mix(mix(dueMillis) + checksum(command)) + checksum(routingKey)));
+    /** @param timer its due time and serial number, by which the log will name it */
+    public void scheduled(Bytes id, Bytes timer, Bytes command, Bytes routingKey) {
+        note(hash(TIMER, id), mix(mix(hash(TIMER, timer) + checksum(command)) + checksum(routingKey)));
     }
 
     public void cancelled(Bytes id) {

@@ -4,16 +4,16 @@ import io.quorate.statemachine.replica.outcome.OutcomeDiffersException.Source;
 import io.quorate.wal.log.LoggedOutcome;
 import io.quorate.wal.ship.OutcomeDigest;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -27,8 +27,11 @@ import java.util.function.Predicate;
  * confirmed outcomes reach the journal or a peer, so no number of wrong replicas can outvote a right one. Thread-safe.
  */
 public final class OutcomeCheck {
-    /** A header names a batch that is a few places back, and a peer's report one that is a round trip old. */
-    private static final int RECENT_BATCHES = 512;
+    /** A header names a batch that is a few places back. */
+    private static final int RECENT_FOR_HEADERS = 64;
+
+    /** A peer's report names one that is a round trip old. Only replicas with a journal exchange reports. */
+    private static final int RECENT_FOR_REPORTS = 512;
 
     private static final int MAX_EXPECTED = 16;
 
@@ -42,9 +45,6 @@ public final class OutcomeCheck {
 
     /** Reports on batches that are not applied here yet, by index. */
     private final NavigableMap<Long, Report> expected = new TreeMap<>();
-
-    /** The distance to each other chain that began at another entry, by its origin. */
-    private final Map<Long, Long> distances = new HashMap<>();
 
     private Optional<BatchOutcome> published = Optional.empty();
     private Optional<OutcomeDiffersException> difference = Optional.empty();
@@ -74,6 +74,12 @@ public final class OutcomeCheck {
         this.journal = journal;
     }
 
+    /** Deletes the journal of a replica that is being removed. */
+    public static void deleteJournal(Path journalFile) throws IOException {
+        Files.deleteIfExists(OutcomeJournal.copyOf(journalFile));
+        Files.deleteIfExists(journalFile);
+    }
+
     /** Returns a check that finds no difference, for a replay that only lists the entries. */
     public static OutcomeCheck acceptingAll() {
         return new OutcomeCheck(new OutcomeJournal(Optional.empty(), Long.MAX_VALUE));
@@ -93,7 +99,6 @@ public final class OutcomeCheck {
      */
     public synchronized void opened(long atEpoch, long lsn, Optional<BatchOutcome> newest) {
         recent.clear();
-        distances.clear();
         difference = Optional.empty();
         published = newest;
         epoch = atEpoch;
@@ -137,7 +142,7 @@ public final class OutcomeCheck {
         while (!recent.isEmpty() && recent.getLast().index() >= own.index()) {
             recent.removeLast();
         }
-        if (recent.size() == RECENT_BATCHES) {
+        if (recent.size() == (journal.hasFile() ? RECENT_FOR_REPORTS : RECENT_FOR_HEADERS)) {
             recent.removeFirst();
         }
         recent.addLast(own);
@@ -216,7 +221,20 @@ public final class OutcomeCheck {
 
     /** Returns what to tell the other members. A leader also stands for the checkpoint that it began with. */
     public synchronized Optional<BatchOutcome> newestConfirmed(boolean leads) {
-        return leads && difference.isEmpty() && !isUnconfirmed() ? published : journal.last();
+        return settled().filter(outcome -> leads).or(journal::last);
+    }
+
+    /** Returns the newest outcome, unless the application has decided one that is not confirmed. It may be that of an unconfirmed checkpoint. */
+    public synchronized Optional<BatchOutcome> settled() {
+        return published.filter(outcome -> difference.isEmpty() && !isUnconfirmed());
+    }
+
+    /** Learns the distance to a member's chain from its {@link #settled} outcome, so that it is known before that member leads. */
+    public synchronized void align(BatchOutcome theirs) {
+        find(theirs::isOfSameBatch)
+                .filter(own -> settled().isPresent())
+                .ifPresent(own ->
+                        journal.distance(own.digest().origin(), theirs.digest().origin(), distance(own, theirs)));
     }
 
     /** Returns the confirmed outcome of a batch that another member has named, if it is still known. */
@@ -259,18 +277,20 @@ public final class OutcomeCheck {
     /** If two confirmed outcomes differ, the leader's counts, because later writes may have built on it. */
     private void compare(Report report) {
         find(report.outcome::isOfSameBatch).ifPresent(own -> {
-            OutcomeDigest theirs = report.outcome.digest();
-            long distance = theirs.value() - own.digest().value() & LoggedOutcome.DIGEST_MASK;
-            if (theirs.origin() != own.digest().origin() && distances.putIfAbsent(theirs.origin(), distance) == null) {
-                return;
-            }
+            long distance = distance(own, report.outcome);
+            OptionalLong kept = journal.distance(
+                    own.digest().origin(), report.outcome.digest().origin(), distance);
             boolean confirmed = own.index() <= confirmedIndex;
-            if (distance == (theirs.origin() == own.digest().origin() ? 0 : distances.get(theirs.origin()))) {
+            if (kept.equals(OptionalLong.of(distance))) {
                 confirm(own);
-            } else if (!confirmed || report.ofLeader) {
+            } else if (kept.isPresent() && (!confirmed || report.ofLeader)) {
                 throw differs(own.digest().lsn(), report.ofLeader ? Source.LEADER : Source.MEMBER, confirmed);
             }
         });
+    }
+
+    private static long distance(BatchOutcome own, BatchOutcome other) {
+        return other.digest().value() - own.digest().value() & LoggedOutcome.DIGEST_MASK;
     }
 
     /** The digest is a chain, so it confirms the earlier batches too. */
@@ -314,7 +334,7 @@ public final class OutcomeCheck {
         return difference;
     }
 
-    /** Returns the known digests of the present chain after entries of this range, in order. */
+    /** Returns the known digests after entries of this range, in order. */
     public synchronized List<OutcomeDigest> between(long firstLsn, long lastLsn) {
         boolean isRecent = recent.isEmpty() || recent.getFirst().digest().lsn() < firstLsn;
         NavigableMap<Long, OutcomeDigest> digests = new TreeMap<>();
@@ -325,10 +345,7 @@ public final class OutcomeCheck {
             digests.put(outcome.digest().lsn(), outcome.digest());
             return outcome.digest().lsn() < firstLsn;
         });
-        long origin = published.map(outcome -> outcome.digest().origin()).orElse(-1L);
-        return digests.subMap(firstLsn, true, lastLsn, true).values().stream()
-                .filter(digest -> digest.origin() == origin)
-                .toList();
+        return List.copyOf(digests.subMap(firstLsn, true, lastLsn, true).values());
     }
 
     /** Lets the journal forget what neither a replay from this index nor a slot at this entry needs. */

@@ -12,8 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,16 +26,25 @@ import org.slf4j.LoggerFactory;
  * nothing. Not thread-safe; {@link OutcomeCheck} guards it.
  *
  * <pre>
- * header  u32 "QOJ1", i64 the accepted epoch or -1, u32 CRC32C
+ * header  u32 "QOJ1", i64 the accepted epoch or -1, 8 x (i64 own origin, i64 other origin, i64 distance or -1), u32 CRC32C
  * record  i64 index, u64 hash of the batch, i64 origin, i64 LSN, u64 digest, u32 CRC32C
  * </pre>
  */
 final class OutcomeJournal {
     private static final Logger log = LoggerFactory.getLogger(OutcomeJournal.class);
     private static final int MAGIC = 0x514f4a31;
-    private static final int HEADER_BYTES = 16;
+    private static final int MAX_DISTANCES = 8;
+    private static final int HEADER_BYTES = 16 + MAX_DISTANCES * 3 * Long.BYTES;
     private static final int RECORD_BYTES = 44;
     private static final int COPY_BYTES = 64 << 10;
+
+    /** By how much another member's chain, which began at another entry, is ahead of this replica's. */
+    private record Distance(long ownOrigin, long otherOrigin, long value) {
+        static final Distance NONE = new Distance(0, 0, -1);
+    }
+
+    /** Newest first. */
+    private final List<Distance> distances = new ArrayList<>(Collections.nCopies(MAX_DISTANCES, Distance.NONE));
 
     /** Empty for a journal that remembers only its last record. */
     private final Optional<Path> file;
@@ -56,6 +67,7 @@ final class OutcomeJournal {
                 Decoder header = new Decoder("the header", Decoder.verified("the header", read(0, HEADER_BYTES)));
                 if (header.i32() == MAGIC) {
                     this.acceptedEpoch = header.u64();
+                    distances.replaceAll(none -> new Distance(header.u64(), header.u64(), header.u64()));
                     endAt((channel().length() - HEADER_BYTES) / RECORD_BYTES);
                 }
             } catch (IOException | CorruptFormatException e) {
@@ -65,9 +77,49 @@ final class OutcomeJournal {
         }
     }
 
+    /** Returns where a journal is written while it is shortened. */
+    static Path copyOf(Path journal) {
+        return journal.resolveSibling(journal.getFileName() + ".new");
+    }
+
+    boolean hasFile() {
+        return file.isPresent();
+    }
+
     /** Outcomes that were logged in this epoch or before it no longer count. */
     long acceptedEpoch() {
         return acceptedEpoch;
+    }
+
+    /**
+     * Returns the distance that two chains must keep, or empty if this is their first comparison. It then stores the given one, because after a
+     * restart the next comparison would include what an edited build has computed.
+     */
+    OptionalLong distance(long ownOrigin, long otherOrigin, long found) {
+        if (ownOrigin == otherOrigin) {
+            return OptionalLong.of(0);
+        }
+        OptionalLong known = distances.stream()
+                .filter(distance -> distance.ownOrigin == ownOrigin && distance.otherOrigin == otherOrigin)
+                .mapToLong(Distance::value)
+                .findFirst();
+        if (known.isEmpty()) {
+            distances.remove(MAX_DISTANCES - 1);
+            distances.add(0, new Distance(ownOrigin, otherOrigin, found));
+            writeHeader();
+        }
+        return known;
+    }
+
+    private void writeHeader() {
+        try {
+            if (file.isPresent()) {
+                channel().seek(0);
+                channel().write(header().toArray());
+            }
+        } catch (IOException e) {
+            log.debug("{} keeps its old header: {}", file.get(), e.toString());
+        }
     }
 
     Optional<BatchOutcome> last() {
@@ -142,7 +194,7 @@ final class OutcomeJournal {
         if (dropped <= records / 2 || dropped * RECORD_BYTES < COPY_BYTES) {
             return;
         }
-        Path copy = file.orElseThrow().resolveSibling(file.get().getFileName() + ".new");
+        Path copy = copyOf(file.orElseThrow());
         try {
             try (RandomAccessFile out = new RandomAccessFile(copy.toFile(), "rw")) {
                 out.setLength(0);
@@ -241,11 +293,10 @@ final class OutcomeJournal {
     }
 
     private Bytes header() {
-        return new Encoder(HEADER_BYTES)
-                .i32(MAGIC)
-                .u64(acceptedEpoch)
-                .checksum()
-                .view();
+        Encoder out = new Encoder(HEADER_BYTES).i32(MAGIC).u64(acceptedEpoch);
+        distances.forEach(distance ->
+                out.u64(distance.ownOrigin).u64(distance.otherOrigin).u64(distance.value));
+        return out.checksum().view();
     }
 
     private static long offsetOf(long number) {

@@ -236,9 +236,7 @@ public final class ReplicaDriver implements GroupListener {
     /** As {@link OutcomeCheck#heard}; it halts the replica at a difference. Any thread may call this. */
     public void compare(BatchOutcome theirs, long leaderEpoch) {
         try {
-            if (running) {
-                state.outcomes().heard(theirs, leaderEpoch);
-            }
+            state.outcomes().heard(theirs, leaderEpoch);
         } catch (OutcomeDiffersException e) {
             halts.at(e);
         }
