@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
@@ -79,6 +80,20 @@ public final class Range<R extends Record> {
         boolean fixesIt = fixedFields > 0
                 && fields().names().get(0).equals(table.fields.names().get(0));
         return fixesIt ? Optional.of(RoutingKeys.of(fixed, span.prefix().length())) : Optional.empty();
+    }
+
+    /** Returns the routing key if {@code where} has fixed it as a later field of an index. */
+    Optional<Bytes> laterRoutingKey() {
+        int position = fields().names().indexOf(table.fields.names().get(0));
+        if (position < 1 || position >= fixedFields) {
+            return Optional.empty();
+        }
+        Bytes values = StoreKeys.tail(fixed, span.prefix().length());
+        TupleReader in = new TupleReader(values);
+        for (int i = 0; i < position; i++) {
+            in.skip();
+        }
+        return Optional.of(RoutingKeys.of(values, in.position()));
     }
 
     private KeyFields<R> fields() {

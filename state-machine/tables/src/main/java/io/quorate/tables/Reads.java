@@ -151,7 +151,7 @@ public sealed class Reads permits Writes {
     }
 
     void checkReadable(Range<?> range) {
-        range.routingKey().ifPresent(this::mayRead);
+        range.routingKey().or(range::laterRoutingKey).ifPresent(this::mayRead);
         checkReady(range);
     }
 

@@ -6,6 +6,7 @@ import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -163,6 +164,9 @@ public final class Writes extends Reads {
             throw layout.lacks(range.index.get());
         }
         range.routingKey().ifPresent(this::mayRead);
+        if (transaction.featureLevel() >= VersionSupport.OUTCOMES) { // Release 0.7 finds no rows there.
+            range.laterRoutingKey().ifPresent(this::mayRead);
+        }
         try {
             checkReady(range);
         } catch (Refusal unready) {

@@ -1,5 +1,6 @@
 package io.quorate.tests.tables;
 
+import io.quorate.tables.Index;
 import io.quorate.tables.Outbox;
 import io.quorate.tables.Reads;
 import io.quorate.tables.Request;
@@ -18,6 +19,7 @@ final class Depot extends TableApplication {
     enum Use {
         GET,
         WHERE,
+        INDEX,
         ALL,
         PUT,
         DELETE,
@@ -39,6 +41,7 @@ final class Depot extends TableApplication {
     record Find(int depot) implements Call<Long> {}
 
     static final Table<Key, Stock> STOCK = Table.of("stock", Key.class, Stock.class);
+    static final Index<Stock> BY_COUNT = STOCK.index("by-count", "count", "depot");
     static final Outbox<Stock> ALERTS = Outbox.of("alerts", Stock.class);
 
     static final Schema SCHEMA = schema("depot");
@@ -46,6 +49,7 @@ final class Depot extends TableApplication {
     static Schema schema(String name) {
         return Schema.builder(name, Call.class)
                 .table(STOCK)
+                .index(BY_COUNT)
                 .outbox(ALERTS)
                 .allowImports()
                 .command(Change.class, Depot::change)
@@ -77,6 +81,7 @@ final class Depot extends TableApplication {
     private static long read(Reads state, int depot, Use use) {
         return switch (use) {
             case WHERE -> state.first(STOCK.where(depot)).map(Stock::count).orElse(0L);
+            case INDEX -> state.count(BY_COUNT.where(1L, depot));
             case ALL -> state.count(STOCK.all());
             default -> state.get(STOCK, new Key(depot)).map(Stock::count).orElse(0L);
         };

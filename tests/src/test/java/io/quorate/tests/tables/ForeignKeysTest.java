@@ -50,7 +50,7 @@ class ForeignKeysTest {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"GET", "WHERE"})
+    @EnumSource(names = {"GET", "WHERE", "INDEX"})
     void aQueryIsRefusedAnotherShardsKeyAsACommandIs(Use use) {
         depots.call(new Change(7, 7, Use.GET, false));
         assertThat(depots.call(new Look(1, 7, use))).isEqualTo(1);

@@ -3,6 +3,7 @@ package io.quorate.statemachine.node.ops;
 import io.quorate.statemachine.cluster.metadata.MetadataShard;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.cluster.status.MetadataCopy;
+import io.quorate.statemachine.cluster.status.NextAction;
 import io.quorate.statemachine.cluster.status.StatusRequest;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding.Code;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -53,7 +55,10 @@ final class RouteFindings {
             return List.of();
         }
         Map<String, Route> routes = routes(host.orElseThrow());
-        return led.stream().flatMap(shard -> of(shard, routes).stream()).toList();
+        List<CompletableFuture<ClusterFinding>> found = led.stream()
+                .flatMap(shard -> of(shard, routes).map(finding -> forLevelOf(shard, finding)).stream())
+                .toList();
+        return found.stream().map(CompletableFuture::join).toList();
     }
 
     private static boolean couldClaim(HostedShard shard) {
@@ -66,41 +71,35 @@ final class RouteFindings {
 
     private static Optional<ClusterFinding> of(HostedShard replica, Map<String, Route> routes) {
         ShardId shard = replica.descriptor().shard();
-        return replica.shipping()
-                .ownedKeys()
-                .missingRule(shard, routes.values())
-                .map(rule -> {
-                    List<String> names = routes.keySet().stream()
-                            .filter(name -> rule.routes().contains(routes.get(name)))
-                            .toList();
-                    ClusterFinding usual = new ClusterFinding(
-                            Code.KEYS_UNCLAIMED,
-                            "",
-                            shard.value(),
-                            "shard " + shard + " takes keys that route " + String.join(", ", names)
-                                    + " sends to other shards, so a row that a command writes there cannot be found through the route");
-                    return replica.status().versions().featureLevel() >= VersionSupport.OUTCOMES
-                            ? usual.withActions(
-                                    List.of(usual.actions().get(usual.actions().size() - 1)))
-                            : new ClusterFinding(
-                                    usual.code(),
-                                    "",
-                                    usual.shard(),
-                                    usual.message(),
-                                    usual.actions(),
-                                    usual.name(),
-                                    isUpgraded(replica) ? usual.severity() : Severity.NOTICE);
-                });
+        if (replica.shipping().ownedKeys().missingRule(shard, routes.values()).isEmpty()) {
+            return Optional.empty();
+        }
+        List<String> names = routes.keySet().stream()
+                .filter(name -> routes.get(name).shards().contains(shard))
+                .toList();
+        String message = "shard " + shard + " takes keys that route " + String.join(", ", names)
+                + " sends to other shards, so a row that a command writes there cannot be found through the route";
+        return Optional.of(new ClusterFinding(Code.KEYS_UNCLAIMED, "", shard.value(), message));
     }
 
-    /** A rolling upgrade waits for a healthy status after each node, and nothing can be done about the keys before its end. */
-    private static boolean isUpgraded(HostedShard replica) {
+    /**
+     * Leaves out the steps that raise the level if the shard has it. The finding is a notice while a member lacks that level, because a
+     * rolling upgrade waits for a healthy status after each node, and nothing can be done about the keys before its end.
+     */
+    private static CompletableFuture<ClusterFinding> forLevelOf(HostedShard replica, ClusterFinding usual) {
+        List<NextAction> steps = usual.actions();
+        if (replica.status().versions().featureLevel() >= VersionSupport.OUTCOMES) {
+            return CompletableFuture.completedFuture(usual.withActions(List.of(steps.get(steps.size() - 1))));
+        }
+        ClusterFinding notice = new ClusterFinding(
+                usual.code(), "", usual.shard(), usual.message(), steps, usual.name(), Severity.NOTICE);
         return replica.surveyVersions()
-                .thenApply(survey ->
-                        survey.silent().isEmpty() && survey.newest().featureLevel() >= VersionSupport.OUTCOMES)
-                .exceptionally(failure -> false)
-                .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .join();
+                .thenApply(
+                        survey -> survey.silent().isEmpty() && survey.newest().featureLevel() >= VersionSupport.OUTCOMES
+                                ? usual
+                                : notice)
+                .exceptionally(failure -> notice)
+                .completeOnTimeout(notice, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** A node without a replica of the metadata asks one member of it, and otherwise goes by the routes that it has seen last. */

@@ -1,0 +1,107 @@
+package io.quorate.cli.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.route.Router;
+import io.quorate.tables.Outbox;
+import io.quorate.tables.Refusal;
+import io.quorate.tables.Request;
+import io.quorate.tables.Schema;
+import io.quorate.tables.Table;
+import io.quorate.tables.TableApplication;
+import io.quorate.tables.TableClient;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What an operator sees of a route of tables whose shards lack their keys, of pending events, and of an index that has met duplicates. */
+@Tag("integration")
+class TablesStatusTest {
+    record Note(String author, int number, String text) {}
+
+    record NoteKey(String author, int number) {}
+
+    sealed interface Call<R> extends Request<R> {}
+
+    record Write(String author, Note note, int events) implements Call<Note> {}
+
+    private static final Table<NoteKey, Note> NOTES = Table.of("notes", NoteKey.class, Note.class);
+    private static final Outbox<Note> MAILS = Outbox.of("mails", Note.class);
+
+    private static Schema.Builder firstVersion() {
+        return Schema.builder("notebook", Call.class)
+                .table(NOTES)
+                .outbox(MAILS)
+                .allowImports()
+                .command(Write.class, (it, state) -> {
+                    for (int i = 0; i < it.events(); i++) {
+                        state.emit(MAILS, it.note());
+                    }
+                    return state.put(NOTES, it.note());
+                });
+    }
+
+    private static void awaitStatus(LocalCluster nodes, ExitCode code, String... parts) {
+        await().untilAsserted(() ->
+                assertThat(nodes.expect(code, "status --json").out()).contains(parts));
+    }
+
+    @Test
+    void eachProblemIsReportedAndItsStepsLoseNoRow(@TempDir Path directory) throws IOException {
+        AtomicReference<Schema> schema = new AtomicReference<>(firstVersion().build());
+        try (LocalCluster nodes = LocalCluster.daemons(directory, node -> new TableApplication(schema.get()))
+                        .withHttp()
+                        .init(1);
+                QuorateClient client = QuorateClient.of(nodes.address(1))) {
+            nodes.run("shards create low --application notebook");
+            nodes.run("shards create high --application notebook");
+            nodes.apply("routes: {book: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}\n");
+            TableClient book = TableClient.of(schema.get(), Router.open(client, "book"));
+            Write stray = new Write("ann", new Note("zoe", 1, "hello"), 1000);
+            assertThatThrownBy(() -> book.call(stray)).isInstanceOf(Refusal.class);
+
+            nodes.run("shards trim low --accept-all --yes");
+            nodes.run("shards trim high --accept-all --yes");
+            book.call(stray);
+            awaitStatus(nodes, ExitCode.PARTLY, "keys_unclaimed", "shards claim low", "1000 pending events");
+            assertThat(nodes.run("tables list book")).contains("outbox mails: 1000 pending events, the oldest for");
+            try (var page = URI.create("http://" + nodes.httpAddress("n1") + "/metrics")
+                    .toURL()
+                    .openStream()) {
+                assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
+                        .contains("quorate_outbox_pending_events{outbox=\"mails\",shard=\"low\",} 1000.0");
+            }
+
+            nodes.run("shards claim high");
+            assertThat(nodes.expect(ExitCode.FAILED, "shards claim low").err()).contains("nothing was deleted");
+            assertThat(book.deliver(MAILS, event -> {})).isEqualTo(1000);
+            nodes.run("tables export low notes --save " + directory.resolve("rows"));
+            nodes.run("tables import book notes --input " + directory.resolve("rows"));
+            nodes.run("shards trim low --yes");
+            assertThat(nodes.run("tables get book notes zoe 1")).contains("hello");
+            await().untilAsserted(() -> assertThat(nodes.run("status --json")).doesNotContain("events_pending"));
+
+            book.call(new Write("zoe", new Note("zoe", 2, "hello"), 0));
+            schema.set(firstVersion()
+                    .version(2)
+                    .index(NOTES.uniqueIndex("by-text", "author", "text"))
+                    .build());
+            nodes.stop(1);
+            nodes.start(1);
+            nodes.run("shards upgrade high");
+            awaitStatus(nodes, ExitCode.PARTLY, "index_unready", "by-text");
+            book.call(new Write("zoe", new Note("zoe", 2, "bye"), 0));
+            awaitStatus(nodes, ExitCode.OK, "healthy");
+        }
+    }
+}
