@@ -15,6 +15,8 @@ import io.quorate.statemachine.replica.outcome.BatchOutcome;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException.Source;
+import io.quorate.statemachine.shard.apply.Confirmations;
+import io.quorate.statemachine.shard.apply.OutcomeFile;
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.statemachine.store.StateStore;
@@ -159,6 +161,10 @@ class OutcomeRulesTest {
         }
     }
 
+    private static OutcomeCheck journaled(Path file) {
+        return new OutcomeCheck(new OutcomeFile(file));
+    }
+
     private static OutcomeDiffersException difference(Runnable action) {
         return catchThrowableOfType(OutcomeDiffersException.class, action::run);
     }
@@ -196,7 +202,7 @@ class OutcomeRulesTest {
     @Test
     void theFormatsArePinned() throws IOException {
         Path file = directory.resolve("journal");
-        Replica leader = new Replica(UNCHANGED, new OutcomeCheck(file))
+        Replica leader = new Replica(UNCHANGED, journaled(file))
                 .leads(
                         true,
                         "fill:z:2000 put:a-long-key-of-some-words:1 timer:t:5",
@@ -221,18 +227,15 @@ class OutcomeRulesTest {
     @Test
     void aReplayStopsBeforeTheStoreHasTheDifferenceAndKeepsTheRecordForTheRightBuild() throws IOException {
         Path file = directory.resolve("journal");
-        new Replica(UNCHANGED, new OutcomeCheck(file)).leads(false, "put:tea:1", "put:wine:1", "put:tea:2");
+        new Replica(UNCHANGED, journaled(file)).leads(false, "put:tea:1", "put:wine:1", "put:tea:2");
         Files.write(file, new byte[100], StandardOpenOption.APPEND);
 
-        Replica edited = new Replica(STRICT, new OutcomeCheck(file));
+        Replica edited = new Replica(STRICT, journaled(file));
         OutcomeDiffersException found = difference(edited::follows);
         assertThat(found.source()).isEqualTo(Source.EARLIER_RUN);
         assertThat(found).hasMessageContaining("entry 2 ");
         assertThat(edited.store.position().lsn().value()).isEqualTo(1);
-        assertThat(new Replica(UNCHANGED, new OutcomeCheck(file))
-                        .follows()
-                        .check
-                        .isUnconfirmed())
+        assertThat(new Replica(UNCHANGED, journaled(file)).follows().check.isUnconfirmed())
                 .isFalse();
     }
 
@@ -245,19 +248,16 @@ class OutcomeRulesTest {
     }
 
     @Test
-    void aFollowerRecordsNoOutcomeThatTheLeaderHasNotConfirmed() throws InterruptedException {
+    void aFollowerRecordsNoOutcomeThatTheLeaderHasNotConfirmed() {
         Path file = directory.resolve("journal");
         Replica leader = new Replica(UNCHANGED).leads(true, "put:tea:1", "put:wine:1");
-        Replica follower = new Replica(STRICT, new OutcomeCheck(file)).follows();
+        Replica follower = new Replica(STRICT, journaled(file)).follows();
         assertThat(follower.confirmed().index()).isZero();
 
         leader.leads(true, "put:tea:2");
         assertThat(difference(follower::follows).isDisputed()).isFalse();
-        assertThat(follower.check.awaitConfirmed(2, Duration.ZERO)).isFalse();
-        assertThat(new Replica(UNCHANGED, new OutcomeCheck(file))
-                        .follows()
-                        .confirmed()
-                        .index())
+        assertThat(Confirmations.await(follower.check, 2, Duration.ZERO)).isFalse();
+        assertThat(new Replica(UNCHANGED, journaled(file)).follows().confirmed().index())
                 .isEqualTo(1);
     }
 
@@ -313,7 +313,7 @@ class OutcomeRulesTest {
 
     /** Returns a replica that has opened a checkpoint of the whole log, without a digest. */
     private Replica upgradedFromRelease07(UnaryOperator<String> build, Path journal) {
-        Replica replica = new Replica(build, new OutcomeCheck(journal)).follows();
+        Replica replica = new Replica(build, journaled(journal)).follows();
         StateBatch without = new StateBatch();
         without.delete(Keyspace.SYSTEM, Bytes.utf8("digest1"));
         replica.store.write(without, replica.store.position());
@@ -324,25 +324,25 @@ class OutcomeRulesTest {
     @Test
     void theOutcomesOfAForkedLogAccuseNoBuild() {
         Path file = directory.resolve("journal");
-        BatchOutcome lost = new Replica(UNCHANGED, new OutcomeCheck(file))
+        BatchOutcome lost = new Replica(UNCHANGED, journaled(file))
                 .leads(false, "put:tea:1", "put:tea:2")
                 .confirmed();
         log.clear();
         Replica other = new Replica(UNCHANGED).leads(false, "put:tea:3", "put:tea:4");
 
-        Replica refilled = new Replica(UNCHANGED, new OutcomeCheck(file)).follows();
+        Replica refilled = new Replica(UNCHANGED, journaled(file)).follows();
         refilled.check.heard(lost, 1);
         refilled.check.heard(other.confirmed(), 1);
         assertThat(refilled.confirmed()).isEqualTo(other.confirmed());
     }
 
     @Test
-    void anAcceptanceOutlastsARestartAndEndsWithTheEpoch() throws IOException {
+    void anAcceptanceOutlastsARestartAndEndsWithTheEpoch() {
         Path file = directory.resolve("journal");
-        Replica old = new Replica(UNCHANGED, new OutcomeCheck(file)).leads(true, "put:wine:1", "put:tea:1");
-        new OutcomeCheck(file).accept(1);
+        Replica old = new Replica(UNCHANGED, journaled(file)).leads(true, "put:wine:1", "put:tea:1");
+        journaled(file).accept(1);
 
-        Replica accepted = new Replica(STRICT, new OutcomeCheck(file)).follows();
+        Replica accepted = new Replica(STRICT, journaled(file)).follows();
         accepted.check.heard(old.confirmed(), -1);
         old.leads(true, "put:tea:2");
         accepted.epoch = 2;
@@ -352,13 +352,13 @@ class OutcomeRulesTest {
     @Test
     void theJournalKeepsWhatASlotNeedsAndForgetsTheRest() throws IOException {
         Path file = directory.resolve("journal");
-        Replica leader = new Replica(UNCHANGED, new OutcomeCheck(file));
+        Replica leader = new Replica(UNCHANGED, journaled(file));
         IntStream.range(0, 4000).forEach(i -> leader.leads(true, "put:a:" + i));
         List<OutcomeDigest> forSlot = leader.check.between(3001, 3003);
 
         leader.check.keepFrom(3999, 3001);
         assertThat(Files.size(file)).isEqualTo(208 + 1000 * 44);
         assertThat(leader.check.between(2990, 3003)).hasSize(3).isEqualTo(forSlot);
-        assertThat(new OutcomeCheck(file).newestConfirmed(false)).contains(leader.confirmed());
+        assertThat(journaled(file).newestConfirmed(false)).contains(leader.confirmed());
     }
 }

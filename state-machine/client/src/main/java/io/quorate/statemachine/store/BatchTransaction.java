@@ -43,7 +43,7 @@ public final class BatchTransaction implements StateTransaction {
     private Runnable forgetKey = StateTransaction.super::forgetKeyIfRefused;
     private Consumer<RuntimeException> failures = StateTransaction.super::reportFailure;
 
-    private Optional<ChangeObserver> observer = Optional.empty();
+    private Optional<ChangeObserver> observer;
 
     /** Ranges in which the batch has a change for every key of the base. Only an exclusive transaction can keep them between scans. */
     private Optional<KeyGaps> changedRanges = Optional.empty();
@@ -60,6 +60,7 @@ public final class BatchTransaction implements StateTransaction {
         this.batch = batch;
         this.keyspace = keyspace;
         this.bounds = batch.bounds();
+        this.observer = keyspace == Keyspace.USER ? bounds.flatMap(BoundedBatch::observer) : Optional.empty();
     }
 
     /**
@@ -121,11 +122,6 @@ public final class BatchTransaction implements StateTransaction {
     @Override
     public boolean owns(Bytes routingKey) {
         return ownership.test(routingKey);
-    }
-
-    /** Sets who hears of each change. It is not told of a {@link #rollback}. API: internal. */
-    public void reportChangesTo(ChangeObserver listener) {
-        observer = Optional.of(listener);
     }
 
     /** Sets who hears of {@link #reportFailure}. API: internal. */

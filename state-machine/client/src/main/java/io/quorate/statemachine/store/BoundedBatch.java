@@ -17,6 +17,7 @@ public final class BoundedBatch {
     private final StateStore store;
     private final StateBatch batch = new StateBatch(Optional.of(this));
     private final long[] allowedBytes = new long[Keyspace.values().length];
+    private Optional<ChangeObserver> observer = Optional.empty();
     private boolean asked;
     private Optional<Staging> staging = Optional.empty();
     private boolean hasParts;
@@ -31,6 +32,15 @@ public final class BoundedBatch {
     /** Returns the changes that are in the heap. Only a {@link BatchTransaction} over them sees the rest too. */
     public StateBatch changes() {
         return batch;
+    }
+
+    /** Sets who hears of the changes that later transactions make to the application's keys. It is not told of a rollback. */
+    public void reportChangesTo(ChangeObserver listener) {
+        observer = Optional.of(listener);
+    }
+
+    Optional<ChangeObserver> observer() {
+        return observer;
     }
 
     /** Returns true if the store holds parts. Its checkpoints then wait for the commit. */

@@ -176,6 +176,7 @@ public final class ReplicaStateMachine {
         gathered.clear();
         journaled.clear();
         bounded = new BoundedBatch(store);
+        bounded.reportChangesTo(digests.effects());
         batch = bounded.changes();
         stored = new PrefetchedView(store.view(Keyspace.USER), readsByKey);
         transaction = BatchTransaction.exclusive(
@@ -186,7 +187,6 @@ public final class ReplicaStateMachine {
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
         transaction.useAnswers(answers::forgetKeyIfRefused);
-        transaction.reportChangesTo(digests.effects());
         transaction.useFailures(failure -> failures.accept(failure));
         transaction.useWallClock(wallClock::millisOf);
         transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));

@@ -15,6 +15,7 @@ import io.quorate.statemachine.shard.lifecycle.DifferingReplicas;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -47,8 +48,9 @@ record DifferenceOperations(LocalNode node, Supplier<ShardHost> shards) {
         try {
             step.run();
             return EMPTY;
-        } catch (IOException | CompletionException e) {
-            throw new AdminException(AdminError.FAILED, (e instanceof IOException ? e : e.getCause()).getMessage(), e);
+        } catch (IOException | UncheckedIOException | CompletionException e) {
+            throw new AdminException(
+                    AdminError.FAILED, (e instanceof CompletionException ? e.getCause() : e).getMessage(), e);
         }
     }
 

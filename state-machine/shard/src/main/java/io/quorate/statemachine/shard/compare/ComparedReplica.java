@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
+import io.quorate.statemachine.shard.apply.Confirmations;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.ReplicaHealth;
 import io.quorate.statemachine.shard.period.Bookmark;
@@ -21,7 +22,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
@@ -93,13 +93,8 @@ final class ComparedReplica {
 
     /** A replica whose outcomes are about to be found wrong must not help to outvote the one that answered. Blocks for a few seconds at most. */
     void requireConfirmed(long lsn) {
-        try {
-            if (outcomes.isPresent() && !outcomes.get().awaitConfirmed(lsn, CONFIRMATION_TIMEOUT)) {
-                throw new IllegalStateException("its outcomes are not the acknowledged ones");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CancellationException("the node is stopping");
+        if (outcomes.isPresent() && !Confirmations.await(outcomes.get(), lsn, CONFIRMATION_TIMEOUT)) {
+            throw new IllegalStateException("its outcomes are not the acknowledged ones");
         }
     }
 

@@ -5,8 +5,8 @@ import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
 import io.quorate.statemachine.replica.LogChain;
 import io.quorate.statemachine.replica.LogRun;
-import io.quorate.statemachine.replica.outcome.OutcomeCheck;
 import io.quorate.statemachine.shard.address.AddressBook;
+import io.quorate.statemachine.shard.apply.OutcomeFile;
 import io.quorate.statemachine.shard.apply.ReplicaDriver;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.health.DiskGuard;
@@ -156,7 +156,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     public static void deleteFiles(Path directory, UUID group) throws IOException {
         Files.deleteIfExists(disputeFile(directory, group));
         Files.deleteIfExists(markFile(directory, group));
-        OutcomeCheck.deleteJournal(outcomeFile(directory, group));
+        new OutcomeFile(outcomeFile(directory, group)).delete();
         Files.deleteIfExists(bookmarkFile(directory, group));
     }
 

@@ -3,10 +3,6 @@ package io.quorate.statemachine.replica.outcome;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException.Source;
 import io.quorate.wal.log.LoggedOutcome;
 import io.quorate.wal.ship.OutcomeDigest;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Iterator;
@@ -15,7 +11,6 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
@@ -66,18 +61,12 @@ public final class OutcomeCheck {
         this(new OutcomeJournal(Optional.empty(), -1));
     }
 
-    public OutcomeCheck(Path journalFile) {
+    public OutcomeCheck(JournalFile journalFile) {
         this(new OutcomeJournal(Optional.of(journalFile), -1));
     }
 
     private OutcomeCheck(OutcomeJournal journal) {
         this.journal = journal;
-    }
-
-    /** Deletes the journal of a replica that is being removed. */
-    public static void deleteJournal(Path journalFile) throws IOException {
-        Files.deleteIfExists(OutcomeJournal.copyOf(journalFile));
-        Files.deleteIfExists(journalFile);
     }
 
     /** Returns a check that finds no difference, for a replay that only lists the entries. */
@@ -206,17 +195,9 @@ public final class OutcomeCheck {
         return calledLsn > loggedLsn;
     }
 
-    /**
-     * Waits until the outcomes up to an entry are confirmed, or the time has passed.
-     *
-     * @return false if the replica differs
-     */
-    public synchronized boolean awaitConfirmed(long lsn, Duration timeout) throws InterruptedException {
-        long deadline = System.nanoTime() + timeout.toNanos();
-        while (difference.isEmpty() && isUnconfirmed() && agreedLsn < lsn && deadline - System.nanoTime() > 0) {
-            TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
-        }
-        return difference.isEmpty();
+    /** Returns true while the outcomes up to an entry are neither confirmed nor known to differ. */
+    public synchronized boolean isUndecided(long lsn) {
+        return difference.isEmpty() && isUnconfirmed() && agreedLsn < lsn;
     }
 
     /** Returns what to tell the other members. A leader also stands for the checkpoint that it began with. */
@@ -308,7 +289,6 @@ public final class OutcomeCheck {
         added.forEach(journal::add);
         confirmedIndex = upTo.index();
         agreedLsn = Math.max(agreedLsn, upTo.digest().lsn());
-        notifyAll();
     }
 
     /** Searches from the newest batch backwards. */
@@ -325,7 +305,6 @@ public final class OutcomeCheck {
     private OutcomeDiffersException differs(long lsn, Source source, boolean disputed) {
         long known = lsn > agreedLsn ? agreedLsn : loggedLsn;
         difference = Optional.of(new OutcomeDiffersException(Math.min(known + 1, lsn), lsn, source, disputed));
-        notifyAll();
         return difference.get();
     }
 
@@ -354,7 +333,7 @@ public final class OutcomeCheck {
     }
 
     /** Durably gives up the outcomes that this replica has confirmed, and those that were logged up to an epoch. */
-    public synchronized void accept(long upToEpoch) throws IOException {
+    public synchronized void accept(long upToEpoch) {
         journal.accept(upToEpoch);
         expected.clear();
     }

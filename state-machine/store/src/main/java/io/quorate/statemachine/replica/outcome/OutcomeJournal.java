@@ -2,23 +2,14 @@ package io.quorate.statemachine.replica.outcome;
 
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
-import io.quorate.wal.io.DurableFiles;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.ship.OutcomeDigest;
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A file with the outcomes that a replica has acknowledged, or has found equal to acknowledged ones, in the order of their batches. It is not
@@ -31,12 +22,13 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 final class OutcomeJournal {
-    private static final Logger log = LoggerFactory.getLogger(OutcomeJournal.class);
     private static final int MAGIC = 0x514f4a31;
     private static final int MAX_DISTANCES = 8;
     private static final int HEADER_BYTES = 16 + MAX_DISTANCES * 3 * Long.BYTES;
     private static final int RECORD_BYTES = 44;
-    private static final int COPY_BYTES = 64 << 10;
+
+    /** Fewer records than these are not worth a copy of the file. */
+    private static final int MIN_DROPPED = 1500;
 
     /** By how much another member's chain, which began at another entry, is ahead of this replica's. */
     private record Distance(long ownOrigin, long otherOrigin, long value) {
@@ -47,10 +39,9 @@ final class OutcomeJournal {
     private final List<Distance> distances = new ArrayList<>(Collections.nCopies(MAX_DISTANCES, Distance.NONE));
 
     /** Empty for a journal that remembers only its last record. */
-    private final Optional<Path> file;
+    private final Optional<JournalFile> file;
 
     private final List<BatchOutcome> unwritten = new ArrayList<>();
-    private Optional<RandomAccessFile> open = Optional.empty();
     private Optional<BatchOutcome> last = Optional.empty();
     private long acceptedEpoch;
     private long records;
@@ -59,27 +50,19 @@ final class OutcomeJournal {
     private long cursor;
 
     /** @param acceptedEpoch counts unless the file names one */
-    OutcomeJournal(Optional<Path> file, long acceptedEpoch) {
+    OutcomeJournal(Optional<JournalFile> file, long acceptedEpoch) {
         this.file = file;
         this.acceptedEpoch = acceptedEpoch;
-        if (file.filter(Files::exists).isPresent()) {
-            try {
-                Decoder header = new Decoder("the header", Decoder.verified("the header", read(0, HEADER_BYTES)));
-                if (header.i32() == MAGIC) {
-                    this.acceptedEpoch = header.u64();
-                    distances.replaceAll(none -> new Distance(header.u64(), header.u64(), header.u64()));
-                    endAt((channel().length() - HEADER_BYTES) / RECORD_BYTES);
-                }
-            } catch (IOException | CorruptFormatException e) {
-                log.debug("{} begins again: {}", file.get(), e.toString());
-            }
+        long length = file.map(JournalFile::length).orElse(0L);
+        if (length > 0) {
+            Optional<Decoder> header = read(0, HEADER_BYTES).filter(in -> in.i32() == MAGIC);
+            header.ifPresent(in -> {
+                this.acceptedEpoch = in.u64();
+                distances.replaceAll(none -> new Distance(in.u64(), in.u64(), in.u64()));
+            });
+            endAt(header.isPresent() ? (length - HEADER_BYTES) / RECORD_BYTES : 0);
             release();
         }
-    }
-
-    /** Returns where a journal is written while it is shortened. */
-    static Path copyOf(Path journal) {
-        return journal.resolveSibling(journal.getFileName() + ".new");
     }
 
     boolean hasFile() {
@@ -106,20 +89,9 @@ final class OutcomeJournal {
         if (known.isEmpty()) {
             distances.remove(MAX_DISTANCES - 1);
             distances.add(0, new Distance(ownOrigin, otherOrigin, found));
-            writeHeader();
+            file.ifPresent(bytes -> bytes.write(0, header()));
         }
         return known;
-    }
-
-    private void writeHeader() {
-        try {
-            if (file.isPresent()) {
-                channel().seek(0);
-                channel().write(header().toArray());
-            }
-        } catch (IOException e) {
-            log.debug("{} keeps its old header: {}", file.get(), e.toString());
-        }
     }
 
     Optional<BatchOutcome> last() {
@@ -171,12 +143,8 @@ final class OutcomeJournal {
             out.raw(header());
         }
         unwritten.forEach(outcome -> out.raw(encode(outcome)));
-        try {
-            channel().seek(records == 0 ? 0 : offsetOf(records));
-            channel().write(out.toBytes().toArray());
+        if (file.orElseThrow().write(records == 0 ? 0 : offsetOf(records), out.view())) {
             records += unwritten.size();
-        } catch (IOException e) {
-            log.debug("{} lacks {} outcomes: {}", file.orElseThrow(), unwritten.size(), e.toString());
         }
         unwritten.clear();
     }
@@ -191,35 +159,18 @@ final class OutcomeJournal {
     void keepFrom(Predicate<BatchOutcome> needed) {
         flush();
         long dropped = Math.min(first(needed), records - 1);
-        if (dropped <= records / 2 || dropped * RECORD_BYTES < COPY_BYTES) {
-            return;
-        }
-        Path copy = copyOf(file.orElseThrow());
-        try {
-            try (RandomAccessFile out = new RandomAccessFile(copy.toFile(), "rw")) {
-                out.setLength(0);
-                out.write(header().toArray());
-                for (long at = offsetOf(dropped); at < offsetOf(records); at += COPY_BYTES) {
-                    out.write(read(at, (int) Math.min(COPY_BYTES, offsetOf(records) - at))
-                            .toArray());
-                }
-            }
-            release();
-            Files.move(copy, file.get(), StandardCopyOption.ATOMIC_MOVE);
+        if (dropped > records / 2
+                && dropped >= MIN_DROPPED
+                && file.orElseThrow().dropBefore(offsetOf(dropped), header())) {
             records -= dropped;
-        } catch (IOException e) {
-            log.debug("{} keeps its old records: {}", file.get(), e.toString());
         }
     }
 
     /** Durably forgets all records, and the outcomes that were logged up to an epoch. */
-    void accept(long epoch) throws IOException {
-        unwritten.clear();
-        release();
+    void accept(long epoch) {
         acceptedEpoch = Math.max(acceptedEpoch, epoch);
-        if (file.isPresent()) {
-            DurableFiles.writeAtomically(file.get(), header().buffer());
-        }
+        file.ifPresent(bytes -> bytes.replaceDurably(header()));
+        unwritten.clear();
         records = 0;
         last = Optional.empty();
     }
@@ -227,14 +178,7 @@ final class OutcomeJournal {
     /** Closes the file until it is needed again. */
     void release() {
         flush();
-        try {
-            if (open.isPresent()) {
-                open.get().close();
-            }
-        } catch (IOException e) {
-            log.debug("cannot close {}: {}", file.orElseThrow(), e.toString());
-        }
-        open = Optional.empty();
+        file.ifPresent(JournalFile::release);
     }
 
     /** A power loss may have left damaged records at the end. */
@@ -244,13 +188,7 @@ final class OutcomeJournal {
             records--;
         }
         last = record(records - 1);
-        try {
-            if (file.isPresent() && channel().length() > offsetOf(records)) {
-                channel().setLength(offsetOf(records));
-            }
-        } catch (IOException e) {
-            log.debug("cannot shorten {}: {}", file.get(), e.toString());
-        }
+        file.filter(bytes -> bytes.length() > offsetOf(records)).ifPresent(bytes -> bytes.truncate(offsetOf(records)));
     }
 
     /** Returns the number of the first record that passes a test, which all later ones pass too. A damaged record passes. */
@@ -269,17 +207,11 @@ final class OutcomeJournal {
     }
 
     private Optional<BatchOutcome> record(long number) {
-        if (number < 0 || number >= records) {
-            return Optional.empty();
-        }
-        try {
-            Decoder in =
-                    new Decoder("an outcome", Decoder.verified("an outcome", read(offsetOf(number), RECORD_BYTES)));
-            return Optional.of(new BatchOutcome(in.u64(), in.u64(), new OutcomeDigest(in.u64(), in.u64(), in.u64())));
-        } catch (IOException | CorruptFormatException e) {
-            log.debug("cannot read record {} of {}: {}", number, file.orElseThrow(), e.toString());
-            return Optional.empty();
-        }
+        return number < 0 || number >= records
+                ? Optional.empty()
+                : read(offsetOf(number), RECORD_BYTES)
+                        .map(in ->
+                                new BatchOutcome(in.u64(), in.u64(), new OutcomeDigest(in.u64(), in.u64(), in.u64())));
     }
 
     private static Bytes encode(BatchOutcome outcome) {
@@ -303,18 +235,11 @@ final class OutcomeJournal {
         return HEADER_BYTES + number * RECORD_BYTES;
     }
 
-    private Bytes read(long offset, int length) throws IOException {
-        byte[] bytes = new byte[length];
-        channel().seek(offset);
-        channel().readFully(bytes);
-        return Bytes.wrap(bytes);
-    }
-
-    /** An interrupt would close a {@code FileChannel}, and does not close this. */
-    private RandomAccessFile channel() throws IOException {
-        if (open.isEmpty()) {
-            open = Optional.of(new RandomAccessFile(file.orElseThrow().toFile(), "rw"));
-        }
-        return open.get();
+    /** Returns empty unless the bytes end with their checksum. */
+    private Optional<Decoder> read(long offset, int length) {
+        int checked = length - Integer.BYTES;
+        return file.flatMap(bytes -> bytes.read(offset, length))
+                .filter(bytes -> bytes.crc32c(0, checked) == bytes.intAt(checked))
+                .map(bytes -> new Decoder("the journal of outcomes", bytes));
     }
 }

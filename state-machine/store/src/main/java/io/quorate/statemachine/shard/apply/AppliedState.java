@@ -45,7 +45,6 @@ import io.quorate.wal.resource.HeapShares;
 import io.quorate.wal.ship.Numbering;
 import io.quorate.wal.ship.OwnedKeys;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -326,7 +325,7 @@ public final class AppliedState {
     /** Sets the file in which outcomes outlast the process, before the state is opened. */
     public void recordOutcomesIn(Path file) {
         if (checksLastOutcomes()) {
-            outcomes = new OutcomeCheck(file);
+            outcomes = new OutcomeCheck(new OutcomeFile(file));
         }
     }
 
@@ -687,13 +686,8 @@ public final class AppliedState {
     /** A state that turns out to be wrong must not replace the last good checkpoint. */
     private void awaitConfirmed(Position written) throws IOException {
         boolean waits = logsOutcomes() && checksLastOutcomes() && !closing;
-        try {
-            if (!outcomes.awaitConfirmed(written.lsn().value(), waits ? CONFIRMATION_TIMEOUT : Duration.ZERO)) {
-                throw new IOException("the replica keeps its checkpoint, because its outcomes differ");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a checkpoint waited for the leader's outcomes");
+        if (!Confirmations.await(outcomes, written.lsn().value(), waits ? CONFIRMATION_TIMEOUT : Duration.ZERO)) {
+            throw new IOException("the replica keeps its checkpoint, because its outcomes differ");
         }
     }
 
