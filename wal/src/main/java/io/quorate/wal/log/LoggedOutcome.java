@@ -2,7 +2,7 @@ package io.quorate.wal.log;
 
 /**
  * What a leader had computed when it logged a batch: the digest of all outcomes up to an earlier batch. It fills the twelve free bytes of the
- * batch's header, so it names that batch and the start of the chain by their low bits only. API: internal.
+ * batch's header, so it names that batch and the start of the chain by their low bits only.
  *
  * @param index the low 32 bits of the earlier batch's consensus index
  * @param origin the low 16 bits of the LSN after which the chain of digests begins
