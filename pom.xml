@@ -96,7 +96,7 @@
     <japicmp.version>0.27.0</japicmp.version>
     <!-- What users' projects impose on Quorate in ForeignClassPathsTest. -->
     <foreign.boot.oldest.version>3.5.0</foreign.boot.oldest.version>
-    <foreign.boot.version>3.5.16</foreign.boot.version>
+    <foreign.boot.version>4.2.1</foreign.boot.version>
     <foreign.ratis.version>3.2.2</foreign.ratis.version>
     <!-- The last line of Checkstyle that runs on Java 17. -->
     <checkstyle.version>12.3.1</checkstyle.version>

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Runs programs on the class paths that Maven gives to users whose projects change Quorate's libraries or merge its jars. */
 @Tag("release")
@@ -48,10 +48,10 @@ class ForeignClassPathsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"<foreign.boot.oldest.version>", "<foreign.boot.version>"})
-    void everythingWorksUnderTheBomOfSpringBoot(String property) throws Exception {
+    @CsvSource({"<foreign.boot.oldest.version>, 12.0.", "<foreign.boot.version>, 12.1."})
+    void everythingWorksUnderTheBomOfSpringBoot(String property, String jetty) throws Exception {
         String classPath = project.classPath("boot", UserProject.inParentPom(property));
-        assertThat(classPath).contains("jetty-server-12.0.");
+        assertThat(classPath).contains("jetty-server-" + jetty);
         assertThat(services.run(RESOURCES + File.pathSeparator + classPath)).isEqualTo(ALL_SERVICES_WORK);
     }
 
