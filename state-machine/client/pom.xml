@@ -13,6 +13,10 @@
   <name>Quorate client</name>
   <description>The client, its wire protocol and the Application interface; no server and no RocksDB</description>
 
+  <properties>
+    <module.name>io.quorate.statemachine.client</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-wal</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-grpc</artifactId></dependency>

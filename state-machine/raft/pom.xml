@@ -13,6 +13,10 @@
   <name>Quorate raft</name>
   <description>The Raft engine and the state machine for Apache Ratis</description>
 
+  <properties>
+    <module.name>io.quorate.statemachine.raft</module.name>
+  </properties>
+
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-shard</artifactId></dependency>
     <dependency><groupId>org.apache.ratis</groupId><artifactId>ratis-server</artifactId></dependency>

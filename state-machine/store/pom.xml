@@ -13,6 +13,10 @@
   <name>Quorate store</name>
   <description>The state of one replica: applying entries, sessions, checkpoints and the state store, RocksDB by default</description>
 
+  <properties>
+    <module.name>io.quorate.statemachine.store</module.name>
+  </properties>
+
   <profiles>
     <!-- The oldest and newest supported version of RocksDB and an unsupported one, for RocksDbVersionsTest. -->
     <profile>

@@ -25,6 +25,17 @@ class BomTest {
     }
 
     @Test
+    void everyJarHasAModuleNameOfItsOwn() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String module : find("pom.xml", "(?m)^    <module>(?!bom)(.*?)<")) {
+            List<String> name = find(module + "/pom.xml", "<module.name>(.*?)<");
+            assertThat(name).as("the module name of %s", module).hasSize(1);
+            names.addAll(name);
+        }
+        assertThat(names).isNotEmpty().doesNotHaveDuplicates();
+    }
+
+    @Test
     void theManualTheExamplesAndTheDeploymentFilesNameTheVersionOfTheProject() throws IOException {
         List<String> files = new ArrayList<>(List.of(
                 "README.md",

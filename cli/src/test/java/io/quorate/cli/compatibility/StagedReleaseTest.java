@@ -102,17 +102,22 @@ class StagedReleaseTest {
     }
 
     @Test
-    void aJarIsANamedModuleUnlessItSharesAPackage() throws IOException {
+    void theJarsAreNamedModules() throws IOException {
         assertThat(ModuleFinder.of(
                                 artifact("quorate-wal", ".jar"),
+                                artifact("quorate-client", ".jar"),
+                                artifact("quorate-state-machine", "-module.jar"),
                                 artifact("quorate-server", ".jar"),
                                 artifact("quorate-archive-s3", ".jar"))
                         .findAll())
                 .map(module -> module.descriptor().name())
-                .containsExactlyInAnyOrder("io.quorate.wal", "io.quorate.server", "io.quorate.archive.s3");
+                .containsExactlyInAnyOrder(
+                        "io.quorate.wal",
+                        "io.quorate.statemachine.client",
+                        "io.quorate.statemachine",
+                        "io.quorate.server",
+                        "io.quorate.archive.s3");
         try (JarFile client = new JarFile(artifact("quorate-client", ".jar").toFile())) {
-            assertThat(client.getManifest().getMainAttributes().getValue("Automatic-Module-Name"))
-                    .isNull();
             assertThat(client.getEntry("META-INF/LICENSE")).isNotNull();
         }
     }

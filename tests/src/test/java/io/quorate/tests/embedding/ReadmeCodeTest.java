@@ -196,6 +196,7 @@ class ReadmeCodeTest {
         List<String> hosting = blocks("docs/hosting.md");
         String kit = takeBlock(blocks("docs/testing.md"), "Tally::new");
         String start = takeBlock(hosting, ".bootstrap(");
+        takeBlock(hosting, "module tally"); // ReadmeProgramTest runs it, because it needs the jars.
         String hooks = String.join("", application) + takeBlock(blocks("docs/own-state.md"), " trim(");
         assertThat(application).as("validating a command, migrating").hasSize(2);
         assertThat(client).as("keys and values").hasSize(1);
