@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An entry that outlasts a lease and the time until a promotion, first on the primary and then on its standby. */
+@Tag("chaos")
 @Tag("faults")
 class LongEntryLeaseTest {
     private static final List<String> ENGINES = List.of("raft", "paxos");
