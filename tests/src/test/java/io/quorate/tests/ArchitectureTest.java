@@ -9,11 +9,14 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.fields;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.TreeNode;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -40,7 +43,6 @@ import java.time.InstantSource;
 import java.util.Collections;
 import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 
 /** The picture of docs/ARCHITECTURE.md, held. */
 @AnalyzeClasses(packages = "io.quorate", importOptions = ImportOption.DoNotIncludeTests.class)
@@ -228,21 +230,22 @@ class ArchitectureTest {
             .resideOutsideOfPackage("io.quorate.wal.resource")
             .and()
             .haveNameNotMatching(".*\\.(CpuShortage|HeartbeatMessage|PacketCodec|LoadFindings|UsageMetrics)(\\$.*)?")
-            .should()
-            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
+            .should(Accesses.where(DescribedPredicate.<JavaAccess<?>>describe(
                     "reads a shortage of CPU as a number",
                     access -> access.getTargetOwner().isEquivalentTo(Slowdown.class)
                                     && access.getName().equals("factor")
                             || access.getTargetOwner().isEquivalentTo(CpuShortage.class)
-                                    && access.getName().equals("delayMillis")))
+                                    && access.getName().equals("delayMillis"))))
             .because("a time that grows under load is a row of Timeout");
 
     @ArchTest
     static final ArchRule boundsOfWriterSessionsAreThoseOfTheFeatureLevelAndNoSetting = noClasses()
             .that()
             .resideOutsideOfPackage("io.quorate.wal.apply..")
-            .should()
-            .callConstructor(SessionLimits.class, int.class, int.class, long.class, long.class, long.class);
+            .should(Accesses.where(DescribedPredicate.describe(
+                    "constructs limits of sessions",
+                    access -> access.getName().equals("<init>")
+                            && access.getTargetOwner().isEquivalentTo(SessionLimits.class))));
 
     @ArchTest
     static final ArchRule theUsersSideShowsNothingOfRatisRocksDbOrGrpc = noClasses()
@@ -279,8 +282,7 @@ class ArchitectureTest {
             .resideInAPackage("io.quorate.statemachine.raft..")
             .and()
             .resideOutsideOfPackage("io.quorate.statemachine.raft.compat")
-            .should()
-            .accessTargetWhere(OPENS_A_MEMBER_OR_READS_A_THREAD_NAME);
+            .should(Accesses.where(OPENS_A_MEMBER_OR_READS_A_THREAD_NAME));
 
     @ArchTest
     static final ArchRule whatIsPublishedForTestsOfUsersNeedsNoTestFramework = noClasses()
@@ -318,15 +320,29 @@ class ArchitectureTest {
             .resideOutsideOfPackage("io.quorate.wal.resource")
             .and()
             .haveNameNotMatching("io\\.quorate\\.server\\.(metrics\\.HeapMetrics|support\\.RuntimeSupport)")
-            .should()
-            .accessTargetWhere(DescribedPredicate.<JavaAccess<?>>describe(
-                    "asks for the size of the heap", access -> isOfJdk(access, "maxMemory")));
+            .should(Accesses.where(DescribedPredicate.<JavaAccess<?>>describe(
+                    "asks for the size of the heap", access -> isOfJdk(access, "maxMemory"))));
+
+    @ArchTest
+    static void aForbiddenAccessIsFound(JavaClasses classes) {
+        assertThat(nothingForcesAGarbageCollection
+                        .evaluate(new ClassFileImporter().importClasses(Planted.class))
+                        .getFailureReport()
+                        .getDetails())
+                .hasSize(2);
+    }
+
+    private static final class Planted {
+        Runnable collect() {
+            System.gc();
+            return Runtime.getRuntime()::gc;
+        }
+    }
 
     @ArchTest
     static final ArchRule nothingForcesAGarbageCollection = noClasses()
-            .should()
-            .accessTargetWhere(
-                    DescribedPredicate.<JavaAccess<?>>describe("forces a collection", access -> isOfJdk(access, "gc")));
+            .should(Accesses.where(DescribedPredicate.<JavaAccess<?>>describe(
+                    "forces a collection", access -> isOfJdk(access, "gc"))));
 
     private static boolean isOfJdk(JavaAccess<?> access, String member) {
         return access.getName().equals(member)
@@ -340,22 +356,10 @@ class ArchitectureTest {
             .resideInAPackage("io.quorate.statemachine..")
             .and()
             .areNotAssignableTo(PeriodicWork.class)
-            .should()
-            .callMethod(
-                    ScheduledExecutorService.class,
-                    "scheduleWithFixedDelay",
-                    Runnable.class,
-                    long.class,
-                    long.class,
-                    TimeUnit.class)
-            .orShould()
-            .callMethod(
-                    ScheduledExecutorService.class,
-                    "scheduleAtFixedRate",
-                    Runnable.class,
-                    long.class,
-                    long.class,
-                    TimeUnit.class);
+            .should(Accesses.where(DescribedPredicate.describe(
+                    "schedules periodic work",
+                    access -> access.getTargetOwner().isEquivalentTo(ScheduledExecutorService.class)
+                            && access.getName().matches("scheduleWithFixedDelay|scheduleAtFixedRate"))));
 
     @ArchTest
     static final ArchRule logbackIsConfiguredInTheCommandLineOnly = classes()
@@ -370,12 +374,12 @@ class ArchitectureTest {
     static final ArchRule commandsTheServerAndFailoverReadNoJsonFieldByName = noClasses()
             .that()
             .resideInAnyPackage("io.quorate.cli..", "io.quorate.server..", "io.quorate.failover..")
-            .should()
-            .accessTargetWhere(
-                    DescribedPredicate.<JavaAccess<?>>describe(
-                            "reads a field of a JSON tree",
-                            access -> access.getTargetOwner().isAssignableTo(TreeNode.class)
-                                    && access.getName()
-                                            .matches(
-                                                    "path|get|at|has|hasNonNull|optional|required.*|find.*|field.*|propert.*")));
+            .should(
+                    Accesses.where(
+                            DescribedPredicate.<JavaAccess<?>>describe(
+                                    "reads a field of a JSON tree",
+                                    access -> access.getTargetOwner().isAssignableTo(TreeNode.class)
+                                            && access.getName()
+                                                    .matches(
+                                                            "path|get|at|has|hasNonNull|optional|required.*|find.*|field.*|propert.*"))));
 }

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Checks that every deletion of a replica's data needs a {@link Warrant}. Before you add a caller here, add its path and its evidence to
@@ -28,8 +27,12 @@ class DeletionRulesTest {
 
     private static Set<String> callers(JavaClasses classes, Predicate<JavaCodeUnitAccess<?>> chosen) {
         return classes.stream()
-                .flatMap(type -> Stream.<JavaCodeUnitAccess<?>>concat(
-                        type.getMethodCallsFromSelf().stream(), type.getMethodReferencesFromSelf().stream()))
+                .flatMap(type -> type.getCodeUnits().stream())
+                .<JavaCodeUnitAccess<?>>mapMulti((unit, calls) -> {
+                    // Each class would copy these sets into a new one for every question.
+                    unit.getMethodCallsFromSelf().forEach(calls);
+                    unit.getMethodReferencesFromSelf().forEach(calls);
+                })
                 .filter(chosen)
                 .map(call -> nameOf(call.getOriginOwner()))
                 .collect(Collectors.toCollection(TreeSet::new));

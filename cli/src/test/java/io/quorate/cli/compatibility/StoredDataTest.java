@@ -19,9 +19,11 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,10 +139,19 @@ class StoredDataTest {
     static void check(String source, List<String> checks) throws IOException {
         Iterator<String> lines = checks.iterator();
         String title = "";
+        List<CompletableFuture<Void>> discards = new ArrayList<>();
         while (lines.hasNext()) {
             String line = lines.next();
             String text = line.substring(2);
             String context = source + ": " + title + ": " + text;
+            if (line.startsWith("$ salvage discard")) {
+                // Each waits several seconds for a node that is down, so consecutive ones run side by side.
+                String recorded = lines.next();
+                discards.add(CompletableFuture.runAsync(
+                        () -> assertAnswer(context, text, recorded), task -> new Thread(task, "discard").start()));
+                continue;
+            }
+            discards.forEach(CompletableFuture::join);
             switch (line.charAt(0)) {
                 case '#' -> title = text;
                 case '$' -> assertAnswer(context, text, lines.next());
@@ -154,6 +165,7 @@ class StoredDataTest {
                 default -> throw new IllegalArgumentException(source + " has an unknown kind of line: " + line);
             }
         }
+        discards.forEach(CompletableFuture::join);
     }
 
     private static void assertAnswer(String context, String command, String recorded) {

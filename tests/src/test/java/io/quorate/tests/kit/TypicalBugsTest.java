@@ -25,12 +25,45 @@ import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The kit catches each typical bug on each of ten seeds and names its cause. All checks share their other JVMs, to save the starts. */
 class TypicalBugsTest {
+    /** The class of each bug, its finding, and its cause if it has one. */
+    private static final String BUGS = """
+            StoresTheClock, NOT_DETERMINISTIC, CLOCK
+            StoresTodaysDate, NOT_DETERMINISTIC, CLOCK
+            ComparesTheClock, NOT_DETERMINISTIC, CLOCK
+            SetsATimerByTheClock, NOT_DETERMINISTIC, CLOCK
+            HidesWhatTheClockHasExpired, QUERY_DIFFERS, CLOCK
+            GivesTheTrimATimeBudget, NOT_DETERMINISTIC, CLOCK
+            DrawsAnId, NOT_DETERMINISTIC, RANDOMNESS
+            AddsJitterToATimer, NOT_DETERMINISTIC, RANDOMNESS
+            ChangesCaseInTheDefaultLocale, DIFFERS_BETWEEN_JVMS, LOCALE
+            FormatsAPriceInAQuery, DIFFERS_BETWEEN_JVMS, LOCALE
+            KeepsAFormatterWithTheDefaultZone, DIFFERS_BETWEEN_JVMS, TIME_ZONE
+            ShowsLocalTimeInAQuery, DIFFERS_BETWEEN_JVMS, TIME_ZONE
+            CountsBytesInTheDefaultCharset, DIFFERS_BETWEEN_JVMS, CHARSET
+            DecodesInTheDefaultCharsetInAQuery, DIFFERS_BETWEEN_JVMS, CHARSET
+            EndsALineAsTheMachineDoes, DIFFERS_BETWEEN_JVMS, LINE_SEPARATOR
+            ListsACopiedSet, DIFFERS_BETWEEN_JVMS, COLLECTION_ORDER
+            ListsAHashSetOfEnums, DIFFERS_BETWEEN_JVMS, IDENTITY_HASH
+            HashesAnArray, NOT_DETERMINISTIC, IDENTITY_HASH
+            CountsInAStaticField, NOT_DETERMINISTIC, STATIC_FIELD
+            CountsInAField, STATE_OUTSIDE_TRANSACTION,
+            RemembersWhatItValidated, READ_CHANGED_STATE,
+            RemembersWhatItHinted, READ_CHANGED_STATE,
+            ThrowsWhenATimerFires, APPLY_FAILED,
+            ThrowsAtTheOlderVersion, APPLY_FAILED,
+            ReadsPastTheEndInValidate, VALIDATE_FAILED,
+            ThrowsInTheTrim, TRIM_FAILED,
+            TrimsWhatItShouldKeep, TRIM_FAILED,
+            TrimsFromTheStartForEver, TRIM_FAILED,
+            """;
+
     private static OtherJvms jvms;
 
     @BeforeAll
@@ -65,43 +98,25 @@ class TypicalBugsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "StoresTheClock, NOT_DETERMINISTIC, CLOCK",
-        "StoresTodaysDate, NOT_DETERMINISTIC, CLOCK",
-        "ComparesTheClock, NOT_DETERMINISTIC, CLOCK",
-        "SetsATimerByTheClock, NOT_DETERMINISTIC, CLOCK",
-        "HidesWhatTheClockHasExpired, QUERY_DIFFERS, CLOCK",
-        "GivesTheTrimATimeBudget, NOT_DETERMINISTIC, CLOCK",
-        "DrawsAnId, NOT_DETERMINISTIC, RANDOMNESS",
-        "AddsJitterToATimer, NOT_DETERMINISTIC, RANDOMNESS",
-        "ChangesCaseInTheDefaultLocale, DIFFERS_BETWEEN_JVMS, LOCALE",
-        "FormatsAPriceInAQuery, DIFFERS_BETWEEN_JVMS, LOCALE",
-        "KeepsAFormatterWithTheDefaultZone, DIFFERS_BETWEEN_JVMS, TIME_ZONE",
-        "ShowsLocalTimeInAQuery, DIFFERS_BETWEEN_JVMS, TIME_ZONE",
-        "CountsBytesInTheDefaultCharset, DIFFERS_BETWEEN_JVMS, CHARSET",
-        "DecodesInTheDefaultCharsetInAQuery, DIFFERS_BETWEEN_JVMS, CHARSET",
-        "EndsALineAsTheMachineDoes, DIFFERS_BETWEEN_JVMS, LINE_SEPARATOR",
-        "ListsACopiedSet, DIFFERS_BETWEEN_JVMS, COLLECTION_ORDER",
-        "ListsAHashSetOfEnums, DIFFERS_BETWEEN_JVMS, IDENTITY_HASH",
-        "HashesAnArray, NOT_DETERMINISTIC, IDENTITY_HASH",
-        "CountsInAStaticField, NOT_DETERMINISTIC, STATIC_FIELD",
-        "CountsInAField, STATE_OUTSIDE_TRANSACTION,",
-        "RemembersWhatItValidated, READ_CHANGED_STATE,",
-        "RemembersWhatItHinted, READ_CHANGED_STATE,",
-        "ThrowsWhenATimerFires, APPLY_FAILED,",
-        "ThrowsAtTheOlderVersion, APPLY_FAILED,",
-        "ReadsPastTheEndInValidate, VALIDATE_FAILED,",
-        "ThrowsInTheTrim, TRIM_FAILED,",
-        "TrimsWhatItShouldKeep, TRIM_FAILED,",
-        "TrimsFromTheStartForEver, TRIM_FAILED,"
-    })
-    void aBugIsCaughtOnEverySeedWithItsCause(String bug, Finding finding, HiddenInput cause) {
-        for (long seed = 1000; seed <= 10_000; seed += 1000) {
-            CheckFailedError error = failure(check(() -> make(bug), seed));
+    @CsvSource(textBlock = BUGS)
+    void aBugIsCaughtWithItsCause(String bug, Finding finding, HiddenInput cause) {
+        assertCaught(bug, 1000, finding, cause);
+    }
 
-            assertThat(error.finding()).as(error.getMessage()).isEqualTo(finding);
-            assertThat(error.hiddenInput()).as(error.getMessage()).isEqualTo(Optional.ofNullable(cause));
+    @Tag("integration")
+    @ParameterizedTest
+    @CsvSource(textBlock = BUGS)
+    void aBugIsCaughtOnNineMoreSeeds(String bug, Finding finding, HiddenInput cause) {
+        for (long seed = 2000; seed <= 10_000; seed += 1000) {
+            assertCaught(bug, seed, finding, cause);
         }
+    }
+
+    private static void assertCaught(String bug, long seed, Finding finding, HiddenInput cause) {
+        CheckFailedError error = failure(check(() -> make(bug), seed));
+
+        assertThat(error.finding()).as(error.getMessage()).isEqualTo(finding);
+        assertThat(error.hiddenInput()).as(error.getMessage()).isEqualTo(Optional.ofNullable(cause));
     }
 
     @Test
