@@ -35,6 +35,6 @@ interface HostHeap {
 
     Others others();
 
-    /** Waits until the condition holds, the time has passed or the thread is interrupted. */
-    void await(BooleanSupplier condition, long timeoutMillis);
+    /** Waits until the condition holds, the time has passed or the thread is interrupted. Returns whether the condition held. */
+    boolean await(BooleanSupplier condition, long timeoutMillis);
 }

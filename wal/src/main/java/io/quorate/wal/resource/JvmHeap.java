@@ -96,12 +96,14 @@ enum JvmHeap implements HostHeap {
     }
 
     @Override
-    public void await(BooleanSupplier condition, long timeoutMillis) {
+    public boolean await(BooleanSupplier condition, long timeoutMillis) {
         long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(timeoutMillis);
-        while (!condition.getAsBoolean()
-                && deadline - System.nanoTime() > 0
-                && !Thread.currentThread().isInterrupted()) {
+        while (!condition.getAsBoolean()) {
+            if (deadline - System.nanoTime() <= 0 || Thread.currentThread().isInterrupted()) {
+                return false;
+            }
             LockSupport.parkNanos(POLL_NANOS);
         }
+        return true;
     }
 }

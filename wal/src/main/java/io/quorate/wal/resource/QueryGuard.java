@@ -135,28 +135,25 @@ public final class QueryGuard {
         if (!hasFilled(level, heap.isConcurrent() ? CONCURRENT_FULL_DIVISOR : FULL_DIVISOR)) {
             return Optional.empty();
         }
-        boolean[] full = {true};
-        heap.await(
-                () -> !(full[0] = hasFilled(heap.level(), FULL_DIVISOR)),
+        boolean freed = heap.await(
+                () -> !hasFilled(heap.level(), FULL_DIVISOR),
                 WAIT_MILLIS + WAIT_MILLIS_PER_MIB * (level.capacityBytes() >> 20));
-        return full[0] ? objection("keeps too many rows", level, false) : Optional.empty();
+        return freed ? Optional.empty() : objection("keeps too many rows", level, false);
     }
 
     /** Waits while collections follow each other, and returns true if they free too little. In a quiet host, it gives up until the next one. */
     private boolean crowdsBusyHost(Level level) {
-        boolean[] full = {hasFilled(level, CONCURRENT_BUSY_DIVISOR)};
+        boolean full = hasFilled(level, CONCURRENT_BUSY_DIVISOR);
         long last = collections + BUSY_COLLECTIONS;
-        while (full[0] && collections < last && collections != awaitedAfter) {
+        while (full && collections < last && collections != awaitedAfter) {
             awaitedAfter = collections;
             heap.await(
-                    () -> {
-                        collections = heap.collections();
-                        full[0] = hasFilled(heap.level(), CONCURRENT_BUSY_DIVISOR);
-                        return !full[0] || collections != awaitedAfter;
-                    },
+                    () -> !hasFilled(heap.level(), CONCURRENT_BUSY_DIVISOR) || heap.collections() != awaitedAfter,
                     BUSY_COLLECTION_MILLIS);
+            collections = heap.collections();
+            full = hasFilled(heap.level(), CONCURRENT_BUSY_DIVISOR);
         }
-        return full[0] && collections >= last;
+        return full && collections >= last;
     }
 
     /** Returns a lower bound for what the query has added to the heap since the baseline, and moves the baseline if that is nothing. */

@@ -47,10 +47,10 @@ class QueryGuardTest implements HostHeap {
     }
 
     @Override
-    public void await(BooleanSupplier condition, long timeoutMillis) {
+    public boolean await(BooleanSupplier condition, long timeoutMillis) {
         waits++;
         duringWait.run();
-        condition.getAsBoolean();
+        return condition.getAsBoolean();
     }
 
     private Optional<Objection> scan(int rows, IntConsumer afterRow) {
