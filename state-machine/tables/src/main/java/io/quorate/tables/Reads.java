@@ -70,14 +70,14 @@ public sealed class Reads permits Writes {
     /** Returns the first row of a range. */
     public <R extends Record> Optional<R> first(Range<R> range) {
         List<R> found = new ArrayList<>(1);
-        visit(range, true, row -> !found.add(row));
+        scan(range, row -> !found.add(row));
         return found.stream().findFirst();
     }
 
     /** Returns all rows of a range. They must fit the heap, so use {@link #page} for a range that can grow without limit. */
     public <R extends Record> List<R> list(Range<R> range) {
         List<R> rows = new ArrayList<>();
-        visit(range, true, rows::add);
+        scan(range, rows::add);
         return List.copyOf(rows);
     }
 
@@ -97,17 +97,10 @@ public sealed class Reads permits Writes {
      * that were in the range at its start, except that a scan of an index skips those that were deleted.
      */
     public <R extends Record> void scan(Range<R> range, Predicate<? super R> visitor) {
-        // A command may pick its own rows from a wide range. If it changes others, its writes are noted.
-        visit(range, !(this instanceof Writes), visitor);
-    }
-
-    private <R extends Record> void visit(Range<R> range, boolean notesRows, Predicate<? super R> visitor) {
         checkReadable(range);
         StoredTable<R> stored = layout.table(range.table);
         range.span.scan(view, (key, value) -> {
-            if (notesRows) {
-                noteRow(range, key);
-            }
+            noteRow(range, key);
             Optional<Bytes> row = load(range, key, value);
             return row.isEmpty() || visitor.test(stored.decode(row.get()));
         });

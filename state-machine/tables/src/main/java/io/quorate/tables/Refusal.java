@@ -41,7 +41,9 @@ public final class Refusal extends RuntimeException {
 
     private static final long serialVersionUID = 1;
     private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9-]{0,63}");
-    private static final Pattern CODE_AT_END = Pattern.compile(" \\[code: (" + CODE + ")]\\z");
+
+    /** An empty code follows a message that ends like a code itself, as one that quotes a user's text may. */
+    private static final Pattern CODE_AT_END = Pattern.compile(" \\[code: (" + CODE + ")?]\\z");
 
     /** Null if there is none, because an {@code Optional} is not serializable. */
     private final String code;
@@ -82,12 +84,16 @@ public final class Refusal extends RuntimeException {
 
     /** Returns the text that a shard answers with. Clients of 0.7 know the library's refusals by their texts, so those gain no code unasked. */
     String encode(boolean libraryCodes) {
-        return code == null || fromLibrary && !libraryCodes ? getMessage() : getMessage() + " [code: " + code + "]";
+        String message = String.valueOf(getMessage());
+        if (code != null && (!fromLibrary || libraryCodes)) {
+            return message + " [code: " + code + "]";
+        }
+        return CODE_AT_END.matcher(message).find() ? message + " [code: ]" : getMessage();
     }
 
     static Refusal decode(String answer) {
         Matcher end = CODE_AT_END.matcher(answer);
-        return end.find() ? new Refusal(end.group(1), answer.substring(0, end.start())) : new Refusal(answer);
+        return end.find() ? new Refusal(end.group(1), answer.substring(0, end.start()), false) : new Refusal(answer);
     }
 
     /** Returns the message of a failure or, if a record's constructor has caused it with a refusal, that of the refusal. */

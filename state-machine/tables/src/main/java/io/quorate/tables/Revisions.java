@@ -8,7 +8,7 @@ import io.quorate.wal.log.VersionSupport;
 
 /**
  * The revisions that handlers and events get. Rows that move to a new shard come with ids that were made of the old shard's revisions, and
- * receivers remember those of its events. So an import into an empty table lets revisions continue at the wall clock's microseconds, as
+ * receivers remember those of its events. So an import lets revisions continue at the wall clock's microseconds, as
  * a restore does. A shard applies fewer entries than that, so they are then above those of every earlier shard.
  */
 final class Revisions {
@@ -22,9 +22,8 @@ final class Revisions {
                 transaction.revisionOf(entry), offset(transaction) + entry.lsn().value());
     }
 
-    static void beforeImport(Table<?, ?> table, LogEntry entry, StateTransaction transaction) {
-        if (transaction.featureLevel() >= VersionSupport.OUTCOMES
-                && !IndexEntries.hasAtLeast(transaction, table.prefix, 1)) {
+    static void beforeImport(LogEntry entry, StateTransaction transaction) {
+        if (transaction.featureLevel() >= VersionSupport.OUTCOMES) {
             long clock = transaction.wallClockMillis(entry);
             if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {
                 long offset = clock * 1000 - entry.lsn().value();

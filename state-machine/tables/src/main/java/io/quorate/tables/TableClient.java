@@ -81,7 +81,19 @@ public final class TableClient {
      * idempotency keys.
      */
     public static TableClient of(Schema schema, Function<Bytes, AppendOutcome> append, UnaryOperator<Bytes> query) {
-        return of(schema, new DirectShard(new ShardId(schema.name()), append, query));
+        return of(schema, new DirectShard(new ShardId(schema.name()), append, bytes -> ask(query, bytes)));
+    }
+
+    /** A test that sends only commands may pass a function that fails at every query. Its commands then go unchecked. */
+    private static Bytes ask(UnaryOperator<Bytes> query, Bytes bytes) {
+        try {
+            return query.apply(bytes);
+        } catch (RuntimeException | AssertionError e) {
+            if (bytes.equals(CheckedCommands.DESCRIBE)) {
+                throw new IllegalArgumentException("the catalog cannot be read: " + e.getMessage(), e);
+            }
+            throw e;
+        }
     }
 
     /**

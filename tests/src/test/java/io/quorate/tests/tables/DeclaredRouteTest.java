@@ -229,6 +229,7 @@ class DeclaredRouteTest {
             try (ShardDriver shard = open(LOW)) {
                 shard.advanceTime(Duration.ofSeconds(move));
                 if (move > 0) {
+                    client(shard).call(new Change(2, 2, Use.PUT, false)); // The table need not be empty.
                     fill(shard, IntStream.of(1));
                     shard.restart();
                 }

@@ -117,6 +117,30 @@ class RefusalsTest {
     }
 
     @Test
+    void aMessageThatEndsLikeACodeIsNoCode() {
+        String message = "there is no item x [code: index-not-ready]";
+        Schema quoting = Schema.builder("quoting", Quoting.class)
+                .command(Quote.class, (it, state) -> {
+                    throw new Refusal(it.text());
+                })
+                .build();
+        try (ShardDriver driver = ShardDriver.of(() -> new TableApplication(quoting))) {
+            TableClient commandsOnly = TableClient.of(quoting, driver::append, query -> {
+                throw new AssertionError("this test sends no query");
+            });
+
+            assertThatThrownBy(() -> commandsOnly.call(new Quote(message)))
+                    .hasMessage(message)
+                    .isInstanceOfSatisfying(
+                            Refusal.class, refusal -> assertThat(refusal.code()).isEmpty());
+        }
+    }
+
+    sealed interface Quoting<R> extends Request<R> {}
+
+    record Quote(String text) implements Quoting<String> {}
+
+    @Test
     void theLibrarysRefusalsOfCommandsGainTheirCodesWithTheVersionThatAsksForThem() {
         Add twice = new Add("tea", Step.INSERT_AGAIN);
         String text = "table items already has a row with this key";

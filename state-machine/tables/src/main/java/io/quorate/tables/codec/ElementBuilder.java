@@ -109,7 +109,7 @@ final class ElementBuilder {
         throw cannotStore(
                 where,
                 type
-                        + " is not String, boolean, int, long, double, Bytes, UUID, Instant, Duration, BigDecimal, Optional,"
+                        + " is not String, boolean, a number, Bytes, UUID, Instant, Duration, a date or time, Optional,"
                         + " List, Set, Map, an enum, a record or a sealed interface of records" + advice(raw));
     }
 

@@ -18,7 +18,7 @@ record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
     private static final JavaType UNKNOWN = new JavaType(Object.class, List.of());
 
     /** Is bound to the variables of a class that cannot be of this type, as {@code Many<V> implements Box<List<V>>} is no {@code Box<Long>}. */
-    private static final JavaType IMPOSSIBLE = new JavaType(void.class, List.of());
+    private static final JavaType IMPOSSIBLE = new JavaType(JavaType.class, List.of());
 
     static JavaType of(Type type) {
         return UNKNOWN.resolve(type);
@@ -50,7 +50,7 @@ record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
     /** The classes that implement this sealed interface, also through others, each with the arguments that follow from this one's. */
     List<JavaType> permitted() {
         if (!raw.isSealed() || !raw.isInterface()) {
-            return List.of(this);
+            return hasImpossibleField() ? List.of() : List.of(this);
         }
         Map<Class<?>, JavaType> members = new LinkedHashMap<>();
         for (Class<?> member : raw.getPermittedSubclasses()) {
@@ -58,15 +58,22 @@ record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
             Arrays.stream(member.getGenericInterfaces())
                     .filter(parent -> parent instanceof ParameterizedType generic && generic.getRawType() == raw)
                     .forEach(parent -> bind(parent, bound));
-            if (bound.containsValue(IMPOSSIBLE)) {
-                continue;
-            }
             List<JavaType> passed = Arrays.stream(member.getTypeParameters())
                     .map(variable -> bound.getOrDefault(variable, UNKNOWN))
                     .toList();
             new JavaType(member, passed).permitted().forEach(each -> members.putIfAbsent(each.raw, each));
         }
         return List.copyOf(members.values());
+    }
+
+    /** A class that cannot be of this type stays a case if its fields can be stored, because stored catalogs list it. */
+    private boolean hasImpossibleField() {
+        return isImpossible()
+                && RecordAccess.componentsOf(raw).stream().map(this::typeOf).anyMatch(JavaType::isImpossible);
+    }
+
+    private boolean isImpossible() {
+        return equals(IMPOSSIBLE) || arguments.stream().anyMatch(JavaType::isImpossible);
     }
 
     /** Notes which parts of this type stand in the places of a declaration's variables. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /** The lines of UTF-8 text, or of UTF-16 with a byte order mark. Blank lines and byte order marks are dropped, and any line end will do. */
 final class JsonLines {
-    static final int MAX_LINE_CHARS = 8 << 20;
+    static final int MAX_LINE_CHARS = 64 << 20;
     private static final char BYTE_ORDER_MARK = 0xfeff;
 
     private final Reader reader;

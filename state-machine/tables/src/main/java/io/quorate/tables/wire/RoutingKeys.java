@@ -12,8 +12,14 @@ import java.util.Set;
  * --at} compares plain bytes: a string as it is, a number in decimal, a UUID in its usual form, an enum by name, and bytes in hexadecimal.
  */
 public final class RoutingKeys {
-    private static final Set<Shape> SCALARS =
-            Set.of(Shape.Scalar.STRING, Shape.Scalar.INT, Shape.Scalar.LONG, Shape.Scalar.UUID, Shape.Scalar.BYTES);
+    private static final Set<Shape> SCALARS = Set.of(
+            Shape.Scalar.STRING,
+            Shape.Scalar.BYTE,
+            Shape.Scalar.SHORT,
+            Shape.Scalar.INT,
+            Shape.Scalar.LONG,
+            Shape.Scalar.UUID,
+            Shape.Scalar.BYTES);
 
     // The type codes of the tuple format.
     private static final int BYTES = 0x01;

@@ -41,6 +41,9 @@ class OrdinaryTypesTest {
 
     record Many<V>(V first) implements Outcome<List<V>> {}
 
+    /** It is no {@code Outcome<Long>}, but the catalogs of release 0.7 list it there. */
+    record Nothing<V>() implements Outcome<List<V>> {}
+
     record Declined<T>(String reason) implements Outcome<T> {}
 
     enum Pending implements Outcome<Long> {
@@ -129,6 +132,8 @@ class OrdinaryTypesTest {
                 .isEqualTo(
                         "{'counts':[{'Done':{'value':7}},{'Declined':{'reason':'no'}},{'Pending':{'constant':'QUEUED'}},"
                                 + "{'Gone':{}}],'names':{'Many':{'first':'ann'}}}");
+        assertThat(Codecs.NEWEST.of(Outcomes.class).shape().toString().split("Nothing", -1))
+                .hasSize(3);
     }
 
     @Test

@@ -169,6 +169,6 @@ class RowJsonTest {
                 return 'x';
             }
         };
-        assertThatThrownBy(() -> new JsonLines(endless).next()).hasMessageStartingWith("it is longer than 8388608");
+        assertThatThrownBy(() -> new JsonLines(endless).next()).hasMessageStartingWith("it is longer than 67108864");
     }
 }
