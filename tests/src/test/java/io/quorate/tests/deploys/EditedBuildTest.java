@@ -103,6 +103,30 @@ class EditedBuildTest {
 
     @Test
     @Tag("integration")
+    void anAcceptanceGoesOnFromTheReplicaThatKeepsTheMostWrites() throws IOException {
+        try (ShopCluster shop = cluster(3).withShards("n1", "n2", "n3")) {
+            shop.order(3, "wine", true);
+            shop.awaitOrders(3, "n3");
+            ENGINES.forEach(shard -> shop.nodes
+                    .shard("n3", new ShardId(shard))
+                    .checkpoint(LocalCluster.TIMEOUT)
+                    .join());
+            shop.order(1, "wine", true);
+            shop.order(2, "tea", true);
+            shop.awaitOrders(6, "n1", "n2", "n3");
+            shop.nodes.stopAll();
+            List.of("n1", "n2", "n3").forEach(node -> shop.swap(node, Build.STRICT));
+            shop.nodes.startAll(List.of("n2", "n3"));
+            List.of("n2", "n3").forEach(node -> shop.awaitHalted(node, "before its restart"));
+            shop.nodes.start("n1");
+
+            reconcile(shop, " --accept --yes");
+            shop.awaitOrders(5, "n1", "n2", "n3");
+        }
+    }
+
+    @Test
+    @Tag("integration")
     void aNewMemberGetsWhatAnEarlierBuildAcknowledgedAndRandomnessIsFound() throws IOException {
         try (ShopCluster shop = cluster(2).withShards("n1")) {
             shop.order(3, "wine", true);

@@ -94,7 +94,9 @@ public final class KeyClaims {
                             + " holds data of keys that its routes send to other shards, so it stays as it was, and nothing was deleted."
                             + " Stop its writers, deliver its events, save each table with 'quorate tables export "
                             + shard
-                            + " TABLE --save FILE', and import the files through the route. Then 'quorate shards trim "
+                            + " TABLE --save FILE', and import the files through the route, which needs allowImports(). An import"
+                            + " sets no timers and overwrites no row, so set the timers again, and merge the rows that both shards have."
+                            + " Only then 'quorate shards trim "
                             + shard + "' drops that data here");
         }
     }

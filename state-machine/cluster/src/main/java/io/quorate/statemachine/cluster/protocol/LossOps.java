@@ -177,7 +177,7 @@ public final class LossOps {
                 Optional.empty(),
                 Optional.empty(),
                 "entries from " + first + " on may have other outcomes than the acknowledged ones;"
-                        + " check those writes, and repeat the missing ones",
+                        + " check those writes, and repeat the missing ones. Its standbys and its archive may have the former outcomes, so create them again",
                 nowMillis);
     }
 
