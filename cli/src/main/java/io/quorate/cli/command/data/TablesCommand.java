@@ -132,7 +132,7 @@ public final class TablesCommand extends CommandGroup {
                                 .map(age -> ", the oldest for at least " + age + " s")
                                 .orElse(""));
             }
-            output().print(all, String.join(System.lineSeparator(), lines));
+            printResult(all, String.join(System.lineSeparator(), lines));
             return ExitCode.OK;
         }
     }
