@@ -77,7 +77,7 @@ final class ReservedRequests {
             return Bytes.EMPTY;
         }
         Reserved.Insert insert = (Reserved.Insert) command;
-        Revisions.beforeImport(entry, transaction);
+        Revisions.beforeImport(layout, entry, transaction);
         return Inserted.CODEC.encode(insert(layout.table(insert.table()), insert.rows(), transaction));
     }
 

@@ -7,9 +7,9 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
 
 /**
- * The revisions that handlers and events get. Rows that move to a new shard come with ids that were made of the old shard's revisions, and
- * receivers remember those of its events. So an import lets revisions continue at the wall clock's microseconds, as
- * a restore does. A shard applies fewer entries than that, so they are then above those of every earlier shard.
+ * The revisions that handlers and events get. When rows move to a new shard, receivers still remember the ids of the old shard's events. So
+ * in a schema with an outbox, an import lets revisions continue at the wall clock's microseconds, as a restore does. A shard applies fewer
+ * entries than that, so they are then above those of every earlier shard.
  */
 final class Revisions {
     /** The microseconds of the year 2112. A later clock is ignored, so that revisions stay below 2^53. */
@@ -22,8 +22,9 @@ final class Revisions {
                 transaction.revisionOf(entry), offset(transaction) + entry.lsn().value());
     }
 
-    static void beforeImport(LogEntry entry, StateTransaction transaction) {
-        if (transaction.featureLevel() >= VersionSupport.OUTCOMES) {
+    static void beforeImport(Layout layout, LogEntry entry, StateTransaction transaction) {
+        if (transaction.featureLevel() >= VersionSupport.OUTCOMES
+                && !layout.catalog().outboxes().isEmpty()) {
             long clock = transaction.wallClockMillis(entry);
             if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {
                 long offset = clock * 1000 - entry.lsn().value();

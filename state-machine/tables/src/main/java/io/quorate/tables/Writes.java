@@ -140,7 +140,7 @@ public final class Writes extends Reads {
     /**
      * Returns this command's revision, which is higher than that of any earlier command for the same routing key. It suits a row's version,
      * or a generated id beside the routing key. Another shard may use the same number, and so may an imported row from elsewhere, so store a row with
-     * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import.
+     * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import into a schema with an outbox.
      */
     public long revision() {
         if (revision == 0) {

@@ -7,6 +7,9 @@ import io.quorate.statemachine.client.TypedShard.NoResultException;
 import io.quorate.tables.Page;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
+import io.quorate.tables.Schema;
+import io.quorate.tables.Table;
+import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
@@ -39,6 +42,10 @@ import org.junit.jupiter.api.Test;
 
 /** Rows, ranges, pages, timers, splits and imports, at one version. */
 class TablesTest {
+    private sealed interface Call<R> extends Request<R> {}
+
+    private record Revision(String name) implements Call<Long> {}
+
     private static final Optional<String> START = Optional.empty();
 
     private final ShardDriver shard = ShardDriver.of(Library::new);
@@ -267,5 +274,25 @@ class TablesTest {
                 .extracting(row -> Codecs.NEWEST.of(Book.class).decode(row.row()))
                 .containsExactly(book("b", 0), book("b", 1), book("b", 2));
         assertThat(second.next()).isEmpty();
+    }
+
+    @Test
+    void anImportLeavesTheRevisionsOfASchemaWithoutEventsAlone() {
+        record Name(String name) {}
+        Schema schema = Schema.builder("names", Call.class)
+                .table(Table.of("names", Name.class, Name.class))
+                .allowImports()
+                .command(Revision.class, (request, state) -> state.revision())
+                .build();
+        try (ShardDriver names = ShardDriver.of(() -> new TableApplication(schema))) {
+            TableClient client = TableClient.of(schema, names.route());
+            long before = client.call(new Revision("a"));
+
+            names.apply(new Reserved.Insert(
+                            "names", List.of(Codecs.NEWEST.of(Name.class).encode(new Name("a"))))
+                    .encode());
+
+            assertThat(client.call(new Revision("a"))).isEqualTo(before + 2);
+        }
     }
 }
