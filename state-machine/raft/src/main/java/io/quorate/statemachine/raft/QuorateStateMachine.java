@@ -62,7 +62,7 @@ import org.apache.ratis.util.MemoizedSupplier;
  *
  * <p>The server must run with {@code raft.server.log.append-entries.compose.enabled=false}, which is not Ratis' default, and with
  * {@code async-flush}, {@code unsafe-flush}, {@code use.memory}, {@code corruption.policy} and {@code install.snapshot} as they are by
- * default: a group under another setting is not opened ({@link io.quorate.statemachine.raft.sync.RequiredSettings}). A close writes a checkpoint. Others are made, and the log purged, only with {@code
+ * default: a group under another setting is not opened ({@link io.quorate.statemachine.raft.sync.RequiredSettings}). A close writes a checkpoint unless {@code trigger-when-stop} is off. Others are made, and the log purged, only with {@code
  * raft.server.snapshot.auto.trigger.enabled=true}. {@code raft.server.log.log-metadata.enabled} is as it likes.
  *
  * <p>A client's message is one command for the application; the answer is {@link Answer}.
@@ -226,11 +226,6 @@ public final class QuorateStateMachine extends RatisStateMachineAdapter {
                 .setClientRequest(request)
                 .setLogData(UnsafeByteOperations.unsafeWrap(batch.encode().buffer()))
                 .build();
-    }
-
-    @Override
-    boolean checkpointsOnEachClose() {
-        return true;
     }
 
     @Override

@@ -39,6 +39,7 @@ import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.exceptions.StateMachineException;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -66,6 +67,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
     private final RaftSync sync;
     private final RatisCheckpoints checkpoints;
     private GroupDurability durability;
+    private volatile boolean snapshotsOnStop;
     private Optional<CheckpointFetch> fetch = Optional.empty();
 
     RatisStateMachineAdapter(ReplicaDriver driver, RaftSync sync) {
@@ -92,6 +94,7 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         getLifeCycle().transition(LifeCycle.State.STARTING);
         try {
             RequiredSettings.check(server.getProperties());
+            snapshotsOnStop = RaftServerConfigKeys.Snapshot.triggerWhenStopEnabled(server.getProperties());
             FollowerTransactions.stopRetaining(server.getDivision(groupId));
             durability = new GroupDurability(sync, server, groupId, storage);
             checkpoints.init(storage);
@@ -370,17 +373,13 @@ class RatisStateMachineAdapter extends BaseStateMachine {
         health.divisionClosed();
         if (durability != null) {
             durability.close(driver::flush);
-            if (checkpointsOnEachClose()) {
+            // A node decides this itself, because it also closes a group to reopen it.
+            if (snapshotsOnStop && answersEach()) {
                 driver.finalCheckpoint()
                         .request(Runnable::run, System.nanoTime() + ClosingGroups.CHECKPOINTS.toNanos());
             }
             driver.finalCheckpoint().beforeClose();
         }
         state.close();
-    }
-
-    /** Returns false where a node decides that, because it also closes a group to reopen it. */
-    boolean checkpointsOnEachClose() {
-        return false;
     }
 }
