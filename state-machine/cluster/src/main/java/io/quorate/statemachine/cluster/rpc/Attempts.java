@@ -35,7 +35,9 @@ public final class Attempts {
                 if (!mayPass(e) || remaining(deadline.getAsLong()).isZero()) {
                     throw before == null ? e : withReason(e, before);
                 }
-                before = before == null || hasReason(e) || !hasReason(before) ? e : before;
+                // A call that ended just short of the deadline has only run out of time, as the last one will.
+                boolean hadTime = remaining(deadline.getAsLong()).toMillis() >= SHORTEST_PAUSE_MILLIS;
+                before = before == null || hasReason(e) || !hasReason(before) && hadTime ? e : before;
                 pause(began, what);
             }
         }
