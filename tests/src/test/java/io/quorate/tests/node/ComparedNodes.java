@@ -31,6 +31,8 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogStatus;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,10 @@ final class ComparedNodes extends LocalCluster {
     final ClusterAdmin admin;
     private final Map<Path, StateStore> stores;
 
-    /** A key-value store that also writes the name of its node, which no correct application may do. */
+    /**
+     * A key-value store that also writes the name of its node, which no correct application may do. The values of all nodes have one length and
+     * one CRC32C, so their outcomes seem equal, and only a comparison of the states finds the difference.
+     */
     private record Impure(String node) implements Application {
         @Override
         public String name() {
@@ -51,7 +56,12 @@ final class ComparedNodes extends LocalCluster {
 
         @Override
         public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
-            transaction.put(Bytes.utf8("node"), Bytes.utf8(node));
+            Bytes name = Bytes.utf8(node);
+            ByteBuffer value =
+                    ByteBuffer.allocate(name.length() + Integer.BYTES).order(ByteOrder.LITTLE_ENDIAN);
+            transaction.put(
+                    Bytes.utf8("node"),
+                    Bytes.wrap(value.put(name.toArray()).putInt(name.crc32c()).array()));
             return new KvApplication().apply(entry, transaction);
         }
 

@@ -27,7 +27,10 @@ class PlantedKeyAndRevisionBugsTest {
         A_SPLIT_FORGETS_THE_ONE_BEFORE(
                 KEYS,
                 "afterTwoSplitsEachKeyIsInExactlyOneShard",
-                inWal("ship.OwnedKeys", "Stream.concat(rules.stream(), Stream.of(rule))", "Stream.of(rule)")),
+                inWal(
+                        "ship.OwnedKeys",
+                        "Stream.concat(withoutClaim().rules.stream(), Stream.of(rule))",
+                        "Stream.of(rule)")),
         KEYS_GO_AT_THE_PROMOTION(
                 KEYS,
                 "aSecondSplitStopsTheDropThatItsHalvesInherit",
@@ -35,7 +38,10 @@ class PlantedKeyAndRevisionBugsTest {
         NEW_ROUTES_SHOW_OLD_VALUES(
                 KEYS,
                 "newRoutesNeverShowTheOldValuesOfAnotherShard",
-                inShard("StoredOwnedKeys", "owned.stage() != Stage.DROPPED", "false")),
+                inShard(
+                        "StoredOwnedKeys",
+                        "return ApplyResult.refusal(\"the shard still has keys of an earlier split, which must be dropped first\");",
+                        "")),
         A_BUILD_WITHOUT_TRIM_GOES_ON(
                 TRIM,
                 "aBuildWithoutTheHookHaltsInsteadOfKeepingWhatOthersDrop",
