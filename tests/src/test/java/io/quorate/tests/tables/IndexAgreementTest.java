@@ -13,6 +13,7 @@ import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tests.kit.ApplicationCheck;
+import io.quorate.tests.kit.Finding;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Library.Book;
 import io.quorate.wal.log.Bytes;
@@ -88,6 +89,7 @@ class IndexAgreementTest {
         ApplicationCheck.of(Library::new, random -> command(random, ""))
                 .queries(IndexAgreementTest::query)
                 .alsoRejectedCommands()
+                .without(Finding.KEY_NOT_NAMED) // RemoveBy scans an index across routing keys on purpose.
                 .histories(8, 50)
                 .otherJvms(0)
                 .seed(1)
