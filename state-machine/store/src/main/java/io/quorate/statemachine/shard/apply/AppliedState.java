@@ -580,7 +580,7 @@ public final class AppliedState {
         return replica.pendingBytes();
     }
 
-    /** Writes what was applied, in one batch of the store. Whoever waits hears of it at {@link #publish(long, boolean)}. */
+    /** Writes what was applied, in one batch of the store. Waiting callers are notified by {@link #publish(long, boolean)}. */
     void commit() {
         synchronized (applying) {
             try {
