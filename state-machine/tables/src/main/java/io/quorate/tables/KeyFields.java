@@ -13,6 +13,8 @@ import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
 
 /** The fields of a record by which a table or an index is ordered. Immutable. */
 final class KeyFields<R> {
@@ -48,6 +50,10 @@ final class KeyFields<R> {
                 && component.getGenericType() instanceof ParameterizedType optional
                 && optional.getActualTypeArguments()[0] instanceof Class<?> value) {
             return value;
+        } else if (component.getType() == OptionalInt.class) {
+            return Integer.class;
+        } else if (component.getType() == OptionalLong.class) {
+            return Long.class;
         }
         return MethodType.methodType(component.getType()).wrap().returnType();
     }
@@ -81,7 +87,7 @@ final class KeyFields<R> {
 
     boolean hasEmptyOptional(R row) {
         for (int i = 0; i < names.size(); i++) {
-            if (projection.get(row, i) instanceof Optional<?> optional && optional.isEmpty()) {
+            if (projection.isEmpty(row, i)) {
                 return true;
             }
         }

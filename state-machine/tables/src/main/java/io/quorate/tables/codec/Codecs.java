@@ -98,7 +98,7 @@ public final class Codecs {
             if (!ShapeRules.fitsKey(element.shape)) {
                 throw new IllegalArgumentException(
                         where + " cannot be in a key, which takes no doubles, decimals, collections or sealed types,"
-                                + " and no floats or times with an offset");
+                                + " and no floats, periods, URIs or times with an offset");
             }
             elements.add(element);
             fields.add(new Shape.Field(component.getName(), element.shape));

@@ -7,20 +7,35 @@ import java.lang.invoke.MethodType;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.Temporal;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Calendar;
+import java.util.Collection;
+import java.util.Currency;
+import java.util.Date;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.UUID;
 import java.util.function.ToIntBiFunction;
 
@@ -47,7 +62,13 @@ final class ElementBuilder {
             Map.entry(LocalDate.class, Scalar.DATE),
             Map.entry(LocalTime.class, Scalar.TIME),
             Map.entry(LocalDateTime.class, Scalar.DATE_TIME),
-            Map.entry(OffsetDateTime.class, Scalar.OFFSET_DATE_TIME));
+            Map.entry(OffsetDateTime.class, Scalar.OFFSET_DATE_TIME),
+            Map.entry(Character.class, Scalar.CHAR),
+            Map.entry(Year.class, Scalar.YEAR),
+            Map.entry(YearMonth.class, Scalar.YEAR_MONTH),
+            Map.entry(Period.class, Scalar.PERIOD),
+            Map.entry(URI.class, Scalar.URI),
+            Map.entry(Locale.class, Scalar.LOCALE));
 
     private final ToIntBiFunction<Class<?>, String> since;
     private final int version;
@@ -88,11 +109,24 @@ final class ElementBuilder {
             return Elements.shapes();
         } else if (SCALARS.containsKey(raw)) {
             return new ScalarElement(SCALARS.get(raw));
+        } else if (Adapters.PLAIN.containsKey(raw)) {
+            return Adapters.PLAIN.get(raw);
         } else if (raw == Optional.class) {
-            if (type.argument(0).raw() == Optional.class) {
+            Element value = build(type.argument(0), where, depth + 1);
+            if (value.shape instanceof Shape.OptionalOf) {
                 throw cannotStore(where, "it has an Optional of an Optional");
             }
-            return Elements.optionalOf(build(type.argument(0), where, depth + 1));
+            return Elements.optionalOf(value);
+        } else if (raw.isArray()) {
+            JavaType component = new JavaType(raw.getComponentType(), type.arguments());
+            return Adapters.array(component.raw(), build(component, where, depth + 1));
+        } else if (raw == Collection.class) {
+            return Elements.collectionOf(build(type.argument(0), where, depth + 1));
+        } else if (raw == SortedSet.class || raw == NavigableSet.class) {
+            return Adapters.sortedSet(comparable(type.argument(0), where, depth));
+        } else if (raw == SortedMap.class || raw == NavigableMap.class) {
+            return Adapters.sortedMap(
+                    comparable(type.argument(0), where, depth), build(type.argument(1), where, depth + 1));
         } else if (raw == List.class) {
             return Elements.listOf(build(type.argument(0), where, depth + 1));
         } else if (raw == Set.class) {
@@ -113,9 +147,22 @@ final class ElementBuilder {
                         + " List, Set, Map, an enum, a record or a sealed interface of records" + advice(raw));
     }
 
+    private Element comparable(JavaType type, String where, int depth) {
+        if (!Comparable.class.isAssignableFrom(type.raw())) {
+            throw cannotStore(where, type + " has no natural order; use a List, a Set or a Map");
+        }
+        return build(type, where, depth + 1);
+    }
+
     private static String advice(Class<?> type) {
-        if (type.isArray()) {
-            return type == byte[].class ? "; use Bytes" : "; use a List";
+        if (type == ZonedDateTime.class || ZoneId.class.isAssignableFrom(type)) {
+            return "; JDKs differ in their time zones, so use an Instant or OffsetDateTime, and a String for the zone's id";
+        } else if (type == Currency.class) {
+            return "; JDKs differ in their currencies, so use an enum, or a String for the code";
+        } else if (Date.class.isAssignableFrom(type) || Calendar.class.isAssignableFrom(type)) {
+            return "; use an Instant";
+        } else if (Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type)) {
+            return "; declare it as one of the interfaces List, Set, SortedSet, Map and SortedMap";
         } else if (Temporal.class.isAssignableFrom(type)) {
             return "; of other times, LocalDate, LocalTime, LocalDateTime and OffsetDateTime can be stored";
         }

@@ -2,6 +2,7 @@ package io.quorate.tables.codec;
 
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -71,6 +72,25 @@ final class Elements {
                 });
     }
 
+    /** Is stored and read as a list. Only a list has the same order in each JVM, so the members of any other are sorted by their bytes. */
+    static Element collectionOf(Element inner) {
+        Element list = listOf(inner);
+        BiConsumer<TupleWriter, Object> writer = (out, value) -> {
+            int start = out.begin().length();
+            List<Bytes> members = new ArrayList<>();
+            for (Object member : (Collection<?>) value) {
+                inner.write(out, member);
+                members.add(out.cut(start));
+            }
+            if (!(value instanceof List)) {
+                Collections.sort(members);
+            }
+            members.forEach(out::raw);
+            out.end();
+        };
+        return of(list.shape, writer, list::read);
+    }
+
     static Element setOf(Element inner) {
         return of(
                 new Shape.SetOf(inner.shape),
@@ -121,7 +141,7 @@ final class Elements {
         return sorted;
     }
 
-    private static void requireDistinct(boolean distinct) {
+    static void requireDistinct(boolean distinct) {
         if (!distinct) {
             throw new CodecException("a set or a map has the same key twice");
         }

@@ -1,5 +1,6 @@
 package io.quorate.tables.codec;
 
+import java.lang.reflect.GenericArrayType;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -12,7 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A class with its type arguments, in which no variable is left. */
+/** A class with its type arguments, in which no variable is left. An array has those of its components. */
 record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
     /** Stands for an argument that nothing names. That is a mistake only if a field has its type. */
     private static final JavaType UNKNOWN = new JavaType(Object.class, List.of());
@@ -103,6 +104,9 @@ record JavaType(Class<?> raw, List<JavaType> arguments) implements Type {
                     Arrays.stream(generic.getActualTypeArguments())
                             .map(this::resolve)
                             .toList());
+        } else if (type instanceof GenericArrayType array) {
+            JavaType component = resolve(array.getGenericComponentType());
+            return new JavaType(component.raw.arrayType(), component.arguments);
         } else if (type instanceof WildcardType wildcard) { // Kotlin compiles List<Item> to List<? extends Item>.
             return resolve(wildcard.getUpperBounds()[0]);
         } else if (type instanceof TypeVariable<?> variable && variable.getGenericDeclaration() == raw) {

@@ -77,6 +77,12 @@ public final class Projection<R> {
         }
     }
 
+    /** Whether one of the key's fields is an empty optional. */
+    public boolean isEmpty(R value, int field) {
+        Element element = elements.get(field);
+        return element.shape instanceof Shape.OptionalOf && element.isZero(get(value, field));
+    }
+
     /** The value of one of the key's fields. */
     public Object get(R value, int field) {
         return row.get(Element.present(value), positions[field]);

@@ -43,7 +43,7 @@ final class RecordElement extends Element.Nested {
     void writeFlat(TupleWriter out, Object value) {
         present(value);
         int count = known.size();
-        while (mode != Mode.KEY && count > required && components[count - 1].isZero(access.get(value, count - 1))) {
+        while (mode != Mode.KEY && count > required && isZero(value, count - 1)) {
             count--;
         }
         for (int i = 0; i < count; i++) {
@@ -52,6 +52,14 @@ final class RecordElement extends Element.Nested {
             } catch (CodecException e) {
                 throw e.in(known.get(i).name());
             }
+        }
+    }
+
+    private boolean isZero(Object record, int field) {
+        try {
+            return components[field].isZero(access.get(record, field));
+        } catch (CodecException e) {
+            throw e.in(known.get(field).name());
         }
     }
 

@@ -10,7 +10,11 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZoneOffset;
+import java.util.Locale;
 import java.util.UUID;
 
 /** A value without parts. Instants and durations are {@code (seconds, nanos)}, and decimals are {@code (unscaled, scale)}. */
@@ -67,6 +71,15 @@ final class ScalarElement extends Element {
                 pair(
                         dateTime(out.begin(), ((OffsetDateTime) value).toLocalDateTime()),
                         ((OffsetDateTime) value).getOffset().getTotalSeconds());
+            case CHAR, URI -> out.string(value.toString());
+            case LOCALE -> out.string(TextScalars.tagOf((Locale) value));
+            case YEAR -> out.integer(((Year) value).getValue());
+            case YEAR_MONTH ->
+                pair(out.begin().integer(((YearMonth) value).getYear()), ((YearMonth) value).getMonthValue());
+            case PERIOD ->
+                pair(
+                        out.begin().integer(((Period) value).getYears()).integer(((Period) value).getMonths()),
+                        ((Period) value).getDays());
         };
     }
 
@@ -87,7 +100,11 @@ final class ScalarElement extends Element {
             case DOUBLE -> Double.valueOf(in.real());
             case BYTES -> in.bytes();
             case UUID -> in.uuid();
-            case INSTANT, DURATION, DECIMAL, DATE_TIME, OFFSET_DATE_TIME -> readParts(in, scalar);
+            case INSTANT, DURATION, DECIMAL, DATE_TIME, OFFSET_DATE_TIME, YEAR_MONTH, PERIOD -> readParts(in, scalar);
+            case CHAR -> TextScalars.character(in.string());
+            case URI -> TextScalars.uri(in.string());
+            case LOCALE -> TextScalars.locale(in.string());
+            case YEAR -> readYear(in);
             case FLOAT -> Float.valueOf((float) in.real());
             case SHORT -> Short.valueOf((short) in.integer(Short.MIN_VALUE, Short.MAX_VALUE));
             case BYTE -> Byte.valueOf((byte) in.integer(Byte.MIN_VALUE, Byte.MAX_VALUE));
@@ -116,6 +133,8 @@ final class ScalarElement extends Element {
                     case OFFSET_DATE_TIME ->
                         readDateTime(in).atOffset(ZoneOffset.ofTotalSeconds((int)
                                 in.integer(-MAX_OFFSET_SECONDS, MAX_OFFSET_SECONDS)));
+                    case YEAR_MONTH -> readYear(in).atMonth((int) in.integer(1, 12));
+                    case PERIOD -> Period.of(readInt(in), readInt(in), readInt(in));
                     default -> new BigDecimal(in.bigInteger(), checkedScale(readInt(in)));
                 };
         in.end();
@@ -124,6 +143,10 @@ final class ScalarElement extends Element {
 
     private static LocalDateTime readDateTime(TupleReader in) {
         return LocalDateTime.of((LocalDate) read(in, Scalar.DATE), (LocalTime) read(in, Scalar.TIME));
+    }
+
+    private static Year readYear(TupleReader in) {
+        return Year.of((int) in.integer(Year.MIN_VALUE, Year.MAX_VALUE));
     }
 
     private static int checkedScale(int scale) {

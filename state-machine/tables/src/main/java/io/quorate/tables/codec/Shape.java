@@ -27,7 +27,13 @@ public sealed interface Shape {
         DATE,
         TIME,
         DATE_TIME,
-        OFFSET_DATE_TIME
+        OFFSET_DATE_TIME,
+        CHAR,
+        YEAR,
+        YEAR_MONTH,
+        PERIOD,
+        URI,
+        LOCALE
     }
 
     /** An enum. The names are sorted, because their order in the source is not stored. */

@@ -16,8 +16,14 @@ final class ShapeRules {
     private static final Set<Shape> INTEGERS =
             Set.of(Scalar.BYTE, Scalar.SHORT, Scalar.INT, Scalar.LONG, Scalar.BIG_INTEGER);
 
-    private static final Set<Shape> NOT_IN_KEYS =
-            Set.of(Scalar.DOUBLE, Scalar.FLOAT, Scalar.DECIMAL, Scalar.OFFSET_DATE_TIME, Scalar.VOID);
+    private static final Set<Shape> NOT_IN_KEYS = Set.of(
+            Scalar.DOUBLE,
+            Scalar.FLOAT,
+            Scalar.DECIMAL,
+            Scalar.OFFSET_DATE_TIME,
+            Scalar.VOID,
+            Scalar.PERIOD,
+            Scalar.URI);
 
     private ShapeRules() {}
 
@@ -36,6 +42,7 @@ final class ShapeRules {
                 case BYTE -> Byte.valueOf((byte) 0);
                 case UUID, INSTANT, DURATION, DECIMAL, VOID, BIG_INTEGER, DATE, TIME, DATE_TIME, OFFSET_DATE_TIME ->
                     null;
+                case CHAR, YEAR, YEAR_MONTH, PERIOD, URI, LOCALE -> null;
             };
         } else if (shape instanceof Shape.OptionalOf) {
             return Optional.empty();

@@ -37,6 +37,7 @@ final class JsonToTuple {
             Scalar.SHORT,
             Scalar.INT,
             Scalar.LONG,
+            Scalar.YEAR,
             Scalar.BIG_INTEGER,
             Scalar.FLOAT,
             Scalar.DOUBLE,

@@ -3,6 +3,7 @@ package io.quorate.tables.rows;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape.Scalar;
+import io.quorate.tables.codec.TextScalars;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
@@ -15,9 +16,14 @@ import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -26,6 +32,7 @@ import java.util.regex.Pattern;
 final class ScalarText {
     private static final int MAX_NUMBER_CHARS = 1000;
     private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
+    private static final DateTimeFormatter MONTH = DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
     private static final List<Codec<Object>> CODECS =
             Arrays.stream(Scalar.values()).map(Codec::of).toList();
@@ -34,6 +41,12 @@ final class ScalarText {
 
     static String read(TupleReader in, Scalar scalar) {
         Object value = CODECS.get(scalar.ordinal()).read(in);
+        if (value instanceof Locale locale) {
+            return locale.toLanguageTag();
+        } else if (value
+                instanceof YearMonth month) { // Its own text lacks the plus sign that its parser needs after 9999.
+            return MONTH.format(month);
+        }
         return value instanceof Bytes bytes
                 ? Base64.getEncoder().encodeToString(bytes.toArray())
                 : String.valueOf(value);
@@ -70,6 +83,12 @@ final class ScalarText {
             case UUID -> "a UUID";
             case INSTANT, OFFSET_DATE_TIME -> "a time with its zone, such as 2030-01-31T12:00:00Z";
             case DURATION -> "a duration such as PT1M30S";
+            case CHAR -> "one character";
+            case YEAR -> "a year such as 2030";
+            case YEAR_MONTH -> "a month such as 2030-01";
+            case PERIOD -> "a period such as P1Y2M3D";
+            case URI -> "a URI";
+            case LOCALE -> "a language tag without extensions, such as en-US";
             case VOID -> "null";
         };
     }
@@ -98,6 +117,12 @@ final class ScalarText {
                 Float.valueOf(
                         require(!isFinite(text) || Float.isFinite(decimal(text).floatValue()), text));
             case DURATION -> Duration.parse(text);
+            case CHAR -> TextScalars.character(text);
+            case YEAR -> Year.of(Math.toIntExact(integer(text)));
+            case YEAR_MONTH -> YearMonth.parse(text);
+            case PERIOD -> Period.parse(text);
+            case URI -> TextScalars.uri(text);
+            case LOCALE -> TextScalars.locale(text);
             case VOID -> throw new IllegalArgumentException();
         };
     }

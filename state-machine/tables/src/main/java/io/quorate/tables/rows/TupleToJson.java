@@ -96,10 +96,10 @@ final class TupleToJson {
     private void scalar(Scalar scalar, String text) throws IOException {
         boolean literal =
                 switch (scalar) {
-                    case BOOLEAN, BYTE, SHORT, INT, LONG, VOID -> true;
+                    case BOOLEAN, BYTE, SHORT, INT, LONG, YEAR, VOID -> true;
                     case DOUBLE, FLOAT -> ScalarText.isFinite(text);
                     case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
-                    case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME -> false;
+                    case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME, CHAR, YEAR_MONTH, PERIOD, URI, LOCALE -> false;
                 };
         if (literal) {
             json.writeRawValue(text);

@@ -119,7 +119,7 @@ class CodecTest {
 
     record Tree(List<Tree> children) {}
 
-    record Letter(char value) {}
+    record Letter(StringBuilder value) {}
 
     record Priced(BigDecimal price) {}
 
@@ -145,7 +145,7 @@ class CodecTest {
     void typesThatCannotBeStoredAreNamed() {
         assertThatThrownBy(() -> Codecs.NEWEST.of(Tree.class)).hasMessageContainingAll("Tree.children", "recursive");
         assertThatThrownBy(() -> Codecs.NEWEST.of(Letter.class))
-                .hasMessageStartingWith("Letter.value cannot be stored: char");
+                .hasMessageStartingWith("Letter.value cannot be stored: StringBuilder");
         assertThatThrownBy(() -> Codecs.NEWEST.of(Twice.class)).hasMessageContaining("an Optional of an Optional");
         assertThatThrownBy(() -> Codecs.NEWEST.key(Priced.class))
                 .hasMessageStartingWith("Priced.price cannot be in a key");

@@ -4,23 +4,41 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.quorate.tables.codec.Codec;
+import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
+import java.time.Period;
+import java.time.Year;
+import java.time.YearMonth;
 import java.time.ZonedDateTime;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.Currency;
 import java.util.HexFormat;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -64,7 +82,43 @@ class OrdinaryTypesTest {
 
     record Batch(List<Sparse> items) {}
 
-    record Raw(byte[] value) {}
+    record Labels(char grade, Year year, YearMonth month, Period term, URI link, Locale locale) {}
+
+    record Adapted(
+            byte[] raw,
+            int[][] grid,
+            List<String>[] lists,
+            OptionalInt small,
+            OptionalLong large,
+            OptionalDouble real,
+            Collection<String> any,
+            SortedSet<BigDecimal> prices,
+            NavigableMap<String, Integer> counts) {}
+
+    record Plain(
+            Bytes raw,
+            List<List<Integer>> grid,
+            List<List<String>> lists,
+            Optional<Integer> small,
+            Optional<Long> large,
+            Optional<Double> real,
+            List<String> any,
+            Set<BigDecimal> prices,
+            Map<String, Integer> counts) {}
+
+    record Bag(Collection<String> items) {}
+
+    record Ranking(int id, SortedSet<BigDecimal> scores) {}
+
+    record Speaker(Locale locale) {}
+
+    record Priced(Currency currency) {}
+
+    record Concrete(ArrayList<String> items) {}
+
+    record Unordered(SortedSet<Stamp> stamps) {}
+
+    record Twice(Optional<OptionalInt> count) {}
 
     record Zoned(ZonedDateTime value) {}
 
@@ -147,8 +201,79 @@ class OrdinaryTypesTest {
 
     @Test
     void aTypeThatCannotBeStoredNamesItsReplacement() {
-        assertThatThrownBy(() -> Codecs.NEWEST.of(Raw.class)).hasMessageEndingWith("use Bytes");
-        assertThatThrownBy(() -> Codecs.NEWEST.of(Zoned.class)).hasMessageEndingWith("OffsetDateTime can be stored");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Zoned.class)).hasMessageEndingWith("a String for the zone's id");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Priced.class)).hasMessageEndingWith("a String for the code");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Concrete.class)).hasMessageContaining("the interfaces List");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Unordered.class)).hasMessageContaining("Stamp has no natural order");
+        assertThatThrownBy(() -> Codecs.NEWEST.of(Twice.class)).hasMessageEndingWith("an Optional of an Optional");
+    }
+
+    @Test
+    void labelsHavePinnedBytesAndJson() {
+        Labels labels =
+                new Labels('A', Year.of(5), YearMonth.of(2030, 1), Period.of(1, -2, 3), URI.create("a:b"), Locale.US);
+        assertThat(exportedAndImported(labels))
+                .isEqualTo("{'grade':'A','year':5,'month':'2030-01','term':'P1Y-2M3D','link':'a:b','locale':'en-US'}");
+        assertThat(HexFormat.of()
+                        .formatHex(Codecs.NEWEST.of(Labels.class).encode(labels).toArray()))
+                .isEqualTo("024100" + "1505" + "051607ee150100" + "05150113fd150300" + "02613a6200" + "02656e2d555300");
+        for (int year : new int[] {Year.MIN_VALUE, -1, 10_000, Year.MAX_VALUE}) {
+            exportedAndImported(new Labels(
+                    (char) 0,
+                    Year.of(year),
+                    YearMonth.of(year, 12),
+                    Period.ofDays(Integer.MIN_VALUE),
+                    URI.create(""),
+                    Locale.ROOT));
+        }
+    }
+
+    @Test
+    void aLocaleIsStoredOnlyIfItsTagNamesItExactly() {
+        for (String tag : List.of("he", "zh-Hant-TW", "es-419", "ca-ES-valencia", "und-US")) {
+            exportedAndImported(new Speaker(Locale.forLanguageTag(tag)));
+        }
+        Codec<Speaker> codec = Codecs.NEWEST.of(Speaker.class);
+        assertThatThrownBy(() -> codec.encode(new Speaker(new Locale("en_US"))))
+                .hasMessageContaining("no exact language tag");
+        for (String tag : List.of("en_US", "iw", "art-lojban", "th-TH-u-nu-thai", "")) {
+            assertThatThrownBy(() -> codec.decode(new TupleWriter().string(tag).toBytes()))
+                    .isInstanceOf(CodecException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'raw':'AP8=','grid':[[1,2],[]],'lists':[['a']],'small':0,'large':2,'real':0.5,'any':['b','a','b'],"
+                        + "'prices':['9','10.5'],'counts':{'a':1}}",
+                "{'raw':'','grid':[],'lists':[],'small':null,'large':null,'real':null,'any':[],'prices':[],'counts':{}}"
+            })
+    void arraysAndOtherCollectionsAndOptionalsAreStoredAsThePlainOnes(String json) {
+        Codec<Adapted> adapted = Codecs.NEWEST.of(Adapted.class);
+        Codec<Plain> plain = Codecs.NEWEST.of(Plain.class);
+        Bytes stored = plain.encode(plain.decode(imported(plain, json.replace('\'', '"'))));
+
+        assertThat(adapted.shape()).isEqualTo(plain.shape());
+        assertThat(adapted.encode(adapted.decode(stored))).isEqualTo(stored);
+        assertThat(exportedAndImported(plain.decode(stored))).isEqualTo(json);
+    }
+
+    @Test
+    void onlyAListOrTheNaturalOrderDecidesTheOrderOfACollection() {
+        Codec<Bag> bags = Codecs.NEWEST.of(Bag.class);
+        assertThat(bags.decode(bags.encode(new Bag(new LinkedHashSet<>(List.of("b", "a")))))
+                        .items())
+                .containsExactly("a", "b");
+
+        Codec<Ranking> rankings = Codecs.NEWEST.of(Ranking.class);
+        assertThat(rankings.decode(imported(rankings, "{\"id\":1,\"scores\":[2,1.5]}"))
+                        .scores())
+                .hasToString("[1.5, 2]");
+        assertThatThrownBy(() -> rankings.decode(imported(rankings, "{\"id\":1,\"scores\":[1,1.0]}")))
+                .hasMessageEndingWith("the same key twice");
+        assertThatThrownBy(() -> rankings.encode(new Ranking(1, new TreeSet<>(Comparator.reverseOrder()))))
+                .hasMessageStartingWith("field scores: a comparator cannot be stored");
     }
 
     @ParameterizedTest
