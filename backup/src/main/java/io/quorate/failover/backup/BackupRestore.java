@@ -3,6 +3,7 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupSteps.Step;
 import io.quorate.statemachine.cluster.admin.DiskRoom;
+import io.quorate.statemachine.cluster.admin.RestoredMessages;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -161,6 +162,15 @@ final class BackupRestore {
             steps.add(shard::configure);
             steps.add(() -> shard.finish(options.files()));
         }
+        List<ShardId> primaries = chosen.stream()
+                .filter(saved -> !saved.standby()
+                        && saved.state().isPresent()
+                        && !saved.descriptor().consensus().isMultiMaster())
+                .filter(saved ->
+                        RestoredMessages.mayHaveMessages(saved.descriptor().application()))
+                .map(SavedShard::name)
+                .toList();
+        steps.add(() -> RestoredMessages.warning(calls, primaries).ifPresent(report::warn));
         if (!scope.isWhole()) {
             steps.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
         }

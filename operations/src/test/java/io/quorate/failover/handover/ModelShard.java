@@ -196,6 +196,7 @@ final class ModelShard {
                 Optional.empty(),
                 Optional.of(keys).filter(it -> !it.isAll()).map(OwnedKeys::encode),
                 Optional.of(standing.ticket().encode()).filter(any -> hasTickets),
+                Optional.empty(),
                 Optional.empty());
     }
 

@@ -8,7 +8,7 @@ import io.quorate.wal.log.Ordering;
 import java.util.Collection;
 import java.util.List;
 
-/** The backlogs and blocked indexes of the shards of tables that a node leads. */
+/** The backlogs, messages and blocked indexes of the shards of tables that a node leads. */
 final class TableMetrics {
     private TableMetrics() {}
 
@@ -20,12 +20,22 @@ final class TableMetrics {
                 "quorate_outbox_age_seconds", "A lower bound of the age of the oldest pending event.", labels);
         GaugeMetricFamily blocked = new GaugeMetricFamily(
                 "quorate_indexes_blocked", "Unique indexes that duplicates keep unready.", List.of("shard"));
+        List<String> ofShard = List.of("shard");
+        GaugeMetricFamily undelivered = new GaugeMetricFamily(
+                "quorate_messages_pending", "Messages that the shard has yet to deliver.", ofShard);
+        GaugeMetricFamily messageAge = new GaugeMetricFamily(
+                "quorate_messages_age_seconds", "The age of the oldest pending message.", ofShard);
+        GaugeMetricFamily refused = new GaugeMetricFamily(
+                "quorate_messages_refused", "Refused messages that the shard keeps, up to 10,000.", ofShard);
         long nowMillis = System.currentTimeMillis();
         shards.stream()
                 .filter(shard -> shard.ordering() == Ordering.TOTAL)
                 .forEach(shard -> shard.shipping().inspection().ifPresent(report -> {
                     String name = shard.descriptor().shard().value();
                     blocked.addMetric(List.of(name), report.blockedIndexes().size());
+                    undelivered.addMetric(List.of(name), report.messages().pending());
+                    messageAge.addMetric(List.of(name), report.messages().ageSeconds(nowMillis));
+                    refused.addMetric(List.of(name), report.messages().refused());
                     for (Backlog backlog : report.backlogs()) {
                         pending.addMetric(List.of(backlog.outbox(), name), backlog.events());
                         age.addMetric(
@@ -33,6 +43,6 @@ final class TableMetrics {
                                 backlog.ageSeconds(nowMillis).orElse(0L));
                     }
                 }));
-        return List.of(pending, age, blocked);
+        return List.of(pending, age, blocked, undelivered, messageAge, refused);
     }
 }

@@ -25,6 +25,7 @@ final class Handler<Q, R> {
     enum Kind {
         COMMAND,
         TIMER,
+        MESSAGE,
         QUERY,
         QUERY_ALL;
 
@@ -156,6 +157,7 @@ final class Handler<Q, R> {
     }
 
     Catalog.CommandInfo info() {
-        return new Catalog.CommandInfo(name, requests.shape(), results.shape(), kind() == Kind.TIMER);
+        return new Catalog.CommandInfo(
+                name, requests.shape(), results.shape(), kind() == Kind.TIMER, kind() == Kind.MESSAGE);
     }
 }

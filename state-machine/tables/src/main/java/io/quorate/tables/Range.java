@@ -96,6 +96,17 @@ public final class Range<R extends Record> {
         return Optional.of(RoutingKeys.of(values, in.position()));
     }
 
+    /** Returns the bounds of the routing key, if {@code from} and {@code to} have both set one. */
+    Optional<KeyInterval> interval() {
+        boolean bounded = fields().names().indexOf(table.fields.names().get(0)) == fixedFields
+                && !span.from().equals(fixed)
+                && !span.to().equals(TupleWriter.endOf(fixed));
+        return bounded
+                ? Optional.of(new KeyInterval(
+                        StoreKeys.tail(span.from(), fixed.length()), StoreKeys.tail(span.to(), fixed.length())))
+                : Optional.empty();
+    }
+
     private KeyFields<R> fields() {
         return index.map(present -> present.fields).orElse(table.fields);
     }

@@ -13,9 +13,9 @@ import java.util.function.Predicate;
 
 /**
  * The tables of one shard at one moment, as a handler sees them. It is valid only during the handler's call. It never shows rows that belong
- * to another shard, even while a split has not removed them yet. A read that names the routing key of another shard throws a
- * {@link Refusal}, except in a {@linkplain Schema.Builder#queryAll query on all shards}, which finds nothing there. A range that leaves the
- * routing key open has the rows of this shard.
+ * to another shard, even while a split has not removed them yet. A read that names the routing key of another shard, alone or
+ * between two bounds, throws a {@link Refusal}, except in a {@linkplain Schema.Builder#queryAll query on all shards}, which finds nothing there. A range that leaves the
+ * routing key open at either end has the rows of this shard.
  *
  * <p>A read of an index that is not {@linkplain #isReady ready} throws a {@link Refusal}.
  */
@@ -145,7 +145,18 @@ public sealed class Reads permits Writes {
 
     void checkReadable(Range<?> range) {
         range.routingKey().or(range::laterRoutingKey).ifPresent(this::mayRead);
+        checkOwnsInterval(range);
         checkReady(range);
+    }
+
+    /** A range with two bounds on the routing key names each key between them. */
+    final void checkOwnsInterval(Range<?> range) {
+        if (keys.isPresent()
+                && range.interval().filter(it -> !it.isOwnedIn(view)).isPresent()) {
+            throw Refusal.of(
+                    Refusal.WRONG_SHARD,
+                    "a range of " + range.table + " includes routing keys of another shard; read it with a queryAll");
+        }
     }
 
     final void checkReady(Range<?> range) {

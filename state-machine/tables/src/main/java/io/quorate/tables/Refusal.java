@@ -24,10 +24,12 @@ public final class Refusal extends RuntimeException {
     /** The request needs an index that cannot be read yet, and may succeed later. */
     public static final String INDEX_NOT_READY = "index-not-ready";
 
+    /** The shard has too many undelivered messages to {@linkplain Writes#send send} another. The request may succeed later. */
+    public static final String BACKLOG_FULL = "backlog-full";
     /** A key belongs to another shard. */
     public static final String WRONG_SHARD = "wrong-shard";
 
-    /** A key, row, event, timer or result cannot be stored. */
+    /** A key, row, event, message, timer or result cannot be stored. */
     public static final String BAD_VALUE = "bad-value";
 
     /** A request cannot be decoded, or has a bad cursor or limit. */

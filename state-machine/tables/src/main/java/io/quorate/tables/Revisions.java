@@ -27,11 +27,15 @@ final class Revisions {
                 && !layout.catalog().outboxes().isEmpty()) {
             long clock = transaction.wallClockMillis(entry);
             if (clock < LATEST_CLOCK_MILLIS && clock * 1000 > of(entry, transaction)) {
-                long offset = clock * 1000 - entry.lsn().value();
-                transaction.put(
-                        StoreKeys.REVISIONS, new TupleWriter().integer(offset).toBytes());
+                usedUpTo(clock * 1000, entry, transaction);
             }
         }
+    }
+
+    /** Lets the revisions of later entries continue after one that is not below this entry's. */
+    static void usedUpTo(long revision, LogEntry entry, StateTransaction transaction) {
+        long offset = revision - entry.lsn().value();
+        transaction.put(StoreKeys.REVISIONS, new TupleWriter().integer(offset).toBytes());
     }
 
     private static long offset(StateTransaction transaction) {

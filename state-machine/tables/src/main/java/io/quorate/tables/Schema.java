@@ -4,6 +4,7 @@ import io.quorate.tables.Handler.Kind;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
@@ -100,7 +101,8 @@ public final class Schema {
     }
 
     /**
-     * Decodes a command of the log, for a listener or a subscriber. Returns empty for the commands of relays and imports.
+     * Decodes a command of the log, for a listener or a subscriber. Returns empty for the commands of relays and imports, and for
+     * {@linkplain #decodeMessages batches of messages}.
      *
      * @throws IllegalArgumentException if it is malformed, or of a later version
      */
@@ -110,6 +112,20 @@ public final class Schema {
         }
         TupleReader in = new TupleReader(command);
         return Optional.of(newest().command(in.string()).decode(in));
+    }
+
+    /**
+     * Decodes the {@linkplain Writes#send messages} that a command of the log delivers, in order. They may include repeats, refused ones and
+     * ones that must wait, none of which have an effect there.
+     *
+     * @throws IllegalArgumentException if one is malformed, or of a later version
+     */
+    public List<Request<?>> decodeMessages(Bytes command) {
+        List<Request<?>> requests = new ArrayList<>();
+        if (Messages.decode(command).orElse(null) instanceof Messages.Deliver batch) {
+            batch.messages().forEach(message -> decode(message.request()).ifPresent(requests::add));
+        }
+        return List.copyOf(requests);
     }
 
     Layout layout(int version) {
@@ -287,6 +303,11 @@ public final class Schema {
         /** Adds a command that only a {@linkplain Writes#schedule timer} sends, and no client. If its handler refuses it, it is not repeated. */
         public <R, Q extends Record & Request<R>> Builder timer(Class<Q> type, BiFunction<Q, Writes, R> handler) {
             return writer(type, Kind.TIMER, handler);
+        }
+
+        /** Adds a command that only a handler {@linkplain Writes#send sends}, and no client. Its result is dropped. */
+        public <R, Q extends Record & Request<R>> Builder message(Class<Q> type, BiFunction<Q, Writes, R> handler) {
+            return writer(type, Kind.MESSAGE, handler);
         }
 
         /** Adds a request that only reads, and goes to the shard of its routing key. Many threads call the handler at once. */

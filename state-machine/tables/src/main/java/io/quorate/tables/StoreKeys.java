@@ -11,18 +11,25 @@ import java.util.regex.Pattern;
  * <pre>
  * (0, "head")                                  the catalog's version and fingerprint
  * (0, "catalog")                               the catalog
- * (0, "revisions")                             after an import: what to add to an LSN, see {@link Revisions}
+ * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
+ * (0, "messages")                              the origin and the size of the {@link MessageQueue}
+ * (0, "stalled")                               the keys of the receivers that take no messages
  * (0, "unready", index)                        while the index is built: the key of the next row to add
  * (0, "unready", index, values...)             no bytes; several rows have these values of a unique index
  * (1, table, key fields...)                    the row. The key is also the id of the row's timer
  * (2, outbox, routing key, revision, position) the event
+ * (2, "refused messages", routing key, revision) see {@link RefusedMessages}
  * (3, index, values..., key fields...)         no bytes
+ * (4, revision, position)                      a pending message: its origin, its time and its request
+ * (5, origin)                                  the {@link MessageMarks} of a sender
  * </pre>
  */
 final class StoreKeys {
     static final int ROWS = 1;
     static final int EVENTS = 2;
     static final int ENTRIES = 3;
+    static final int MESSAGES = 4;
+    static final int MARKS = 5;
 
     static final Bytes HEAD = new TupleWriter().integer(0).string("head").toBytes();
     static final Bytes CATALOG = new TupleWriter().integer(0).string("catalog").toBytes();

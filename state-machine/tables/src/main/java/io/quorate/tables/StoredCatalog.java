@@ -25,13 +25,15 @@ final class StoredCatalog {
     private StoredCatalog() {}
 
     static Bytes headOf(Catalog catalog) {
+        return new TupleWriter()
+                .integer(catalog.version())
+                .bytes(fingerprint(CODEC.encode(catalog)))
+                .toBytes();
+    }
+
+    static Bytes fingerprint(Bytes content) {
         try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest(CODEC.encode(catalog).toArray());
-            return new TupleWriter()
-                    .integer(catalog.version())
-                    .bytes(Bytes.wrap(digest, 0, FINGERPRINT_BYTES))
-                    .toBytes();
+            return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(content.toArray()), 0, FINGERPRINT_BYTES);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("every JVM must have SHA-256", e);
         }

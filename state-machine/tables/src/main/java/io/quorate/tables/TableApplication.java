@@ -2,16 +2,19 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.tables.wire.ShapedQuery;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -40,11 +43,14 @@ import java.util.function.Supplier;
  * replica before it writes anything, and names the difference. The kit's {@code upgradeFrom} finds the same mistake before a deployment.
  *
  * <p>It also answers the requests of relays and of {@code quorate tables}. An application cannot see its caller, so any reader of the shard
- * can list all its rows, and any writer can delete pending events.
+ * can list all its rows, and any writer can delete pending events and messages, or forge a message.
  */
-public class TableApplication implements Application, Inspectable {
+public class TableApplication implements Application, Inspectable, MessageSender {
     private static final Bytes ACKNOWLEDGE =
             new TupleWriter().raw(Reserved.MARK).string("Acknowledge").toBytes();
+
+    private static final Bytes SETTLE =
+            new TupleWriter().raw(Messages.START).string("Settle").toBytes();
 
     private final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
@@ -74,16 +80,18 @@ public class TableApplication implements Application, Inspectable {
         return true;
     }
 
-    /** Returns true for a relay's deletion of events. */
+    /** Returns true for the deletion of delivered events and messages. */
     @Override
     public final boolean freesSpace(Bytes command) {
-        return command.startsWith(ACKNOWLEDGE);
+        return command.startsWith(ACKNOWLEDGE) || command.startsWith(SETTLE);
     }
 
     @Override
     public final void validate(Bytes command, int applyVersion) {
         Layout layout = schema.layout(applyVersion);
-        if (command.startsWith(Reserved.MARK)) {
+        if (command.startsWith(Messages.START)) {
+            Messages.decode(command).ifPresent(MessageRequests::validate);
+        } else if (command.startsWith(Reserved.MARK)) {
             ReservedRequests.validate(layout, Reserved.decode(command));
         } else {
             TupleReader in = new TupleReader(command);
@@ -95,6 +103,8 @@ public class TableApplication implements Application, Inspectable {
         Handler<?, ?> handler = layout.command(requestName(in));
         if (handler.kind() == Handler.Kind.TIMER && !fromTimer) {
             throw new CodecException("only a timer may send " + handler.name());
+        } else if (handler.kind() == Handler.Kind.MESSAGE) {
+            throw new CodecException("only a handler may send " + handler.name());
         }
         return handler;
     }
@@ -131,7 +141,21 @@ public class TableApplication implements Application, Inspectable {
     /** Decodes a command without running it. */
     private Supplier<Bytes> prepare(Layout layout, LogEntry entry, StateTransaction transaction) {
         Bytes command = entry.payload();
-        if (command.startsWith(Reserved.MARK)) {
+        if (command.startsWith(Messages.START)) {
+            Messages.Request request = Messages.decode(command).orElseThrow();
+            MessageRequests.validate(request);
+            return () -> MessageRequests.apply(
+                    layout,
+                    request,
+                    entry,
+                    transaction,
+                    (handler, encoded, message, invocation) -> run(
+                            layout,
+                            handler,
+                            message,
+                            transaction,
+                            writes(layout, invocation, keyUse(handler, encoded, message))));
+        } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command);
             ReservedRequests.validate(layout, reserved);
             return () -> ReservedRequests.apply(layout, reserved, entry, transaction);
@@ -140,11 +164,33 @@ public class TableApplication implements Application, Inspectable {
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
         Request<?> request = handler.decode(in);
-        Function<StateTransaction, Bytes> run = state ->
-                handler.run(request, new Writes(layout, entry, state, keyUse(handler, command, request), emitTimes));
+        return () -> run(
+                layout,
+                handler,
+                request,
+                transaction,
+                writes(layout, Invocation.of(entry), keyUse(handler, command, request)));
+    }
+
+    private Function<StateTransaction, Writes> writes(Layout layout, Invocation invocation, KeyUse keys) {
+        return state -> new Writes(layout, invocation, state, keys, emitTimes);
+    }
+
+    private static Bytes run(
+            Layout layout,
+            Handler<?, ?> handler,
+            Request<?> request,
+            StateTransaction transaction,
+            Function<StateTransaction, Writes> writes) {
         return layout.has(Catalog.REFUSE_ON_EXCEPTION)
-                ? () -> HandlerFailures.contain(handler.name(), transaction, run)
-                : () -> run.apply(transaction);
+                ? HandlerFailures.contain(
+                        handler.name(), transaction, state -> handler.run(request, writes.apply(state)))
+                : handler.run(request, writes.apply(transaction));
+    }
+
+    @Override
+    public final Courier courier(ShardId sender, Network network) {
+        return new MessageCourier(sender, network);
     }
 
     @Override
@@ -156,7 +202,8 @@ public class TableApplication implements Application, Inspectable {
                         .flatMap(index -> IndexEntries.unready(view, index).stream())
                         .filter(index -> !index.duplicates().isEmpty())
                         .map(Reserved.UnreadyIndex::name)
-                        .toList());
+                        .toList(),
+                MessageRequests.counts(layout, view));
     }
 
     @Override
@@ -193,7 +240,9 @@ public class TableApplication implements Application, Inspectable {
         Optional<Layout> stored = StoredCatalog.read(schema, view);
         // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
-        if (query.startsWith(Reserved.MARK)) {
+        if (query.startsWith(Messages.START)) {
+            return MessageRequests.query(layout, Messages.decode(query).orElseThrow(), view);
+        } else if (query.startsWith(Reserved.MARK)) {
             try {
                 return ReservedRequests.query(layout, Reserved.decode(query), view, emitTimes);
             } catch (Refusal refusal) {
@@ -216,9 +265,19 @@ public class TableApplication implements Application, Inspectable {
 
     @Override
     public final List<Bytes> keysToRead(Bytes command) {
-        if (command.startsWith(Reserved.MARK)) {
+        try {
+            if (Messages.decode(command).orElse(null) instanceof Messages.Deliver batch) {
+                return batch.messages().stream()
+                        .flatMap(message -> rowsOf(message.request()).stream())
+                        .toList();
+            }
+        } catch (IllegalArgumentException malformed) {
             return List.of();
         }
+        return command.startsWith(Reserved.MARK) ? List.of() : rowsOf(command);
+    }
+
+    private List<Bytes> rowsOf(Bytes command) {
         TupleReader in = new TupleReader(command);
         try {
             Handler<?, ?> handler = schema.newest().command(in.string());

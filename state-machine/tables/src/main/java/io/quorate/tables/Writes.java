@@ -3,6 +3,7 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -17,7 +18,8 @@ import java.util.random.RandomGenerator;
  * What a command's handler reads and changes. Reads see the earlier writes, and all changes take effect together or not at all.
  *
  * <p>Every replica runs the handler, so it must depend only on its request and on this object, and have no other effects. Take the time from
- * {@link #now} and random numbers from {@link #random}, and reach the outside world through {@link #emit}.
+ * {@link #now} and random numbers from {@link #random}, reach other shards through {@link #send}, and the outside world through
+ * {@link #emit}.
  *
  * <p>A method throws a {@link Refusal}, and has then changed nothing, if a value cannot be stored, or if a key or an event belongs to another
  * shard. Using a table, an index or an outbox before the version that adds it is a bug, and halts the replica.
@@ -25,19 +27,23 @@ import java.util.random.RandomGenerator;
 public final class Writes extends Reads {
     private static final Duration LONGEST_DELAY = Duration.ofDays(1_000_000);
 
-    /** How long a timer waits before it tries an index again. It is part of every apply function, and must not change. */
+    /** How long a timer waits before it tries again after a passing refusal. It is part of every apply function, and must not change. */
     private static final long UNREADY_DELAY_MILLIS = 10_000;
+
+    /** Even with each byte escaped, a message then fits an entry of the smallest preset. */
+    private static final int MAX_MESSAGE_BYTES = 100 << 10;
 
     private final LogEntry entry;
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
-    private RandomGenerator random;
-    private long revision;
+    private final Invocation invocation;
     private int events;
+    private int messages;
 
-    Writes(Layout layout, LogEntry entry, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
+    Writes(Layout layout, Invocation invocation, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
         super(layout, transaction, false, Optional.of(keys));
-        this.entry = entry;
+        this.invocation = invocation;
+        this.entry = invocation.entry;
         this.emitTimes = emitTimes;
         this.transaction = transaction;
     }
@@ -132,6 +138,38 @@ public final class Writes extends Reads {
         }
     }
 
+    /**
+     * Sends a command to its routing key, in whichever shard of the route that is. It is stored with this command's writes, and applied
+     * later, exactly once. The messages from one routing key to another are applied in the order in which they were sent. Their results are
+     * dropped, so a receiver that must answer sends a message of its own. A refused message is kept for the operator.
+     *
+     * @param command one that the schema declares as a {@linkplain Schema.Builder#message message} or a command
+     * @throws Refusal if it takes more than 100 KiB; or with {@link Refusal#BACKLOG_FULL}, after which a timer or a message is tried again
+     */
+    public void send(Request<?> command) {
+        Handler<?, ?> handler = layout.handler(command);
+        if (handler.kind() != Handler.Kind.MESSAGE && handler.kind() != Handler.Kind.COMMAND) {
+            throw new IllegalStateException(handler.name() + " is declared neither as a message nor as a command");
+        } else if (handler.since() > version()) {
+            throw layout.lacks("the request " + handler.name());
+        }
+        Bytes request = encoded("message " + handler.name(), () -> handler.encode(command));
+        if (request.length() > MAX_MESSAGE_BYTES) {
+            throw Refusal.of(Refusal.BAD_VALUE, "a message exceeds " + MAX_MESSAGE_BYTES + " bytes");
+        }
+        try {
+            MessageRequests.checkLevel(transaction);
+        } catch (Refusal tooLow) {
+            throw passing(tooLow);
+        }
+        Optional<MessageQueue.Head> head = MessageQueue.head(transaction);
+        if (!MessageQueue.hasRoom(transaction, head, Handler.routingKeyOf(request), invocation.ofMessage)) {
+            throw passing(new Refusal(
+                    Refusal.BACKLOG_FULL, "the shard has too many undelivered messages; see 'quorate status'"));
+        }
+        MessageQueue.add(entry, transaction, head, new Messages.Id(revision(), messages++), request);
+    }
+
     /** Returns the leader's clock at this command, to within 50 ms. It is the same on every replica, and never goes back. */
     public Instant now() {
         return Instant.ofEpochMilli(transaction.wallClockMillis(entry));
@@ -143,18 +181,12 @@ public final class Writes extends Reads {
      * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import into a schema with an outbox.
      */
     public long revision() {
-        if (revision == 0) {
-            revision = Revisions.of(entry, transaction);
-        }
-        return revision;
+        return invocation.revision(transaction);
     }
 
     /** Returns a generator that gives the same numbers on every replica. They can be predicted, so they do not suit secrets. */
     public RandomGenerator random() {
-        if (random == null) {
-            random = entry.random();
-        }
-        return random;
+        return invocation.random();
     }
 
     @Override
@@ -166,15 +198,21 @@ public final class Writes extends Reads {
         range.routingKey().ifPresent(this::mayRead);
         if (transaction.featureLevel() >= VersionSupport.OUTCOMES) { // Release 0.7 finds no rows there.
             range.laterRoutingKey().ifPresent(this::mayRead);
+            checkOwnsInterval(range);
         }
         try {
             checkReady(range);
         } catch (Refusal unready) {
-            // A client tries again with the same idempotency key, and a timer would be lost.
-            transaction.forgetKeyIfRefused();
-            transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);
-            throw unready;
+            throw passing(unready);
         }
+    }
+
+    /** The cause will pass, so a client tries again with the same idempotency key, and a timer or a message must not be lost. */
+    private Refusal passing(Refusal refusal) {
+        transaction.forgetKeyIfRefused();
+        transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);
+        invocation.notePassing(refusal);
+        return refusal;
     }
 
     private Bytes ownedRoutingKey(Bytes key, Bytes prefix) {

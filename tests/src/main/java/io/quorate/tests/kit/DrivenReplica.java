@@ -143,9 +143,9 @@ final class DrivenReplica implements AutoCloseable {
         OwnedKeys owned = machine.ownedKeys();
         NamedKeys.checkQuery(namer, owned, query);
         StateView rows = NamedKeys.view(
-                key -> {
+                () -> {
                     ownsCalls.incrementAndGet();
-                    return owned.owns(key);
+                    return owned;
                 },
                 store.view(Keyspace.USER));
         return application.query(

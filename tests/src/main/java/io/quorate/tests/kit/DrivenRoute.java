@@ -1,5 +1,6 @@
 package io.quorate.tests.kit;
 
+import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
@@ -14,7 +15,9 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
+import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +29,9 @@ import java.util.function.Supplier;
 
 /** Reaches the shards that came from a {@link ShardDriver}, as a router does. Each call has taken effect when it returns. */
 record DrivenRoute(ShardDriver root) implements ShardSet {
+    private static final int MAX_ROUNDS = 10_000;
+    private static final int MAX_STEPS = 100_000;
+
     /** The shard of the first key gets the request, and rejects it if the application names keys that it lacks. */
     @Override
     public ShardClient atAll(Collection<Bytes> keys) {
@@ -56,6 +62,45 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
                     answers.forEach((shard, answer) -> values.put(shard, answer.join()));
                     return values;
                 });
+    }
+
+    /** Runs each shard's courier in turn, until a whole round has left all the queues as they were. */
+    List<String> deliverMessages() {
+        Map<ShardId, ShardDriver> drivers = new LinkedHashMap<>();
+        Map<ShardId, OwnedKeys> keys = new LinkedHashMap<>();
+        root.serving().forEach(driver -> {
+            drivers.put(driver.shard(), driver);
+            keys.put(driver.shard(), driver.leader().replica().machine().ownedKeys());
+        });
+        for (int round = 0; round < MAX_ROUNDS; round++) {
+            List<String> obstacles = new ArrayList<>();
+            long delivered = 0;
+            for (ShardDriver driver : drivers.values()) {
+                DrivenReplica replica = driver.leader().replica();
+                if (!driver.isHalted() && replica.application() instanceof MessageSender sender) {
+                    MessageSender.Courier courier = new DrivenCourier(
+                                    replica, keys, (shard, command) -> append(drivers.get(shard), command))
+                            .run(sender, MAX_STEPS)
+                            .orElseThrow(DrivenRoute::endless);
+                    delivered += courier.delivered();
+                    obstacles.addAll(courier.obstacles());
+                }
+            }
+            if (delivered == 0) {
+                return List.copyOf(obstacles);
+            }
+        }
+        throw endless();
+    }
+
+    private static IllegalStateException endless() {
+        return new IllegalStateException("the handlers of messages keep sending further messages");
+    }
+
+    private static AppendOutcome append(ShardDriver receiver, Bytes command) {
+        return receiver.isHalted()
+                ? new AppendOutcome.Rejected(RejectReason.UNAVAILABLE, "it is halted")
+                : receiver.append(command);
     }
 
     private record Handle(Supplier<ShardDriver> shard, Optional<IdempotencyKey> key) implements ShardClient {

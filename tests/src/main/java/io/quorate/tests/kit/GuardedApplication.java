@@ -87,6 +87,10 @@ final class GuardedApplication implements Application {
         return this;
     }
 
+    Application unguarded() {
+        return application;
+    }
+
     /** Stops the calls of {@link #keysToRead}, as a replica may. */
     void skipHints() {
         skipsHints = true;

@@ -65,6 +65,26 @@ final class GuardedTransaction implements StateTransaction, Timers {
     }
 
     @Override
+    public boolean ownsAll(Bytes from, Optional<Bytes> to) {
+        return checked("owns").ownsAll(from, to);
+    }
+
+    @Override
+    public long timelineOf(LogEntry entry) {
+        return checked("timeline").timelineOf(entry);
+    }
+
+    @Override
+    public void keepChanges() {
+        checked("keepChanges").keepChanges();
+    }
+
+    @Override
+    public void undoChanges() {
+        checked("undoChanges").undoChanges();
+    }
+
+    @Override
     public void reportFailure(RuntimeException failure) {
         checked("reportFailure").reportFailure(failure);
     }

@@ -1,7 +1,9 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.replica.StoredMigration;
+import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.wal.apply.BatchSequencer;
 import io.quorate.wal.log.AppendOutcome;
@@ -40,6 +42,7 @@ final class HistoryWriter {
 
     private static final int WINDOW = 40;
     private static final int LARGEST_BATCH = 8;
+    private static final int MOST_COURIER_STEPS = 13;
     private static final int LAST_TIMER_ROUNDS = 8;
     private static final int LAST_TIMERS_PER_ROUND = 64;
     private static final int MOST_TIMER_ROUNDS = 10_000;
@@ -155,6 +158,7 @@ final class HistoryWriter {
             int end = Math.min(count, done + 1 + random.nextInt(LARGEST_BATCH));
             append(plan.commands().subList(done, end));
             done = end;
+            deliverMessages();
         }
         finishTrim();
         finish(Finding.MIGRATION_FAILED, StoredMigration.STEP, leader::isMigrating);
@@ -187,6 +191,24 @@ final class HistoryWriter {
         }
         if (!records.isEmpty()) {
             commit(records);
+        }
+    }
+
+    /** Runs a courier for a few steps, so that its successor repeats some messages. Those for the other half of a split stay pending. */
+    private void deliverMessages() {
+        DrivenReplica replica = leader.replica();
+        if (((GuardedApplication) replica.application()).unguarded() instanceof MessageSender sender) {
+            Map<ShardId, OwnedKeys> self =
+                    Map.of(Subject.SHARD, replica.machine().ownedKeys());
+            // The steps follow from the history, so that an application without messages gets the same one from each
+            // seed.
+            new DrivenCourier(replica, self, (shard, command) -> {
+                        checked.add(command);
+                        List<AppendOutcome> outcomes = commit(List.of(LogRecord.sessionless(EntryKind.USER, command)))
+                                .outcomes();
+                        return outcomes.get(outcomes.size() - 1);
+                    })
+                    .run(sender, 1 + steps.size() % MOST_COURIER_STEPS);
         }
     }
 

@@ -4,8 +4,6 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.route.ShardSet;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
-import io.quorate.topology.route.HashRing;
-import io.quorate.topology.route.KeyRanges;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -198,6 +196,20 @@ public final class ShardDriver implements AutoCloseable {
         return unnamedKeys.all();
     }
 
+    /**
+     * Delivers the messages that handlers of tables have sent, and those that follow from them, as nodes do by themselves. Call it on the
+     * driver that was opened first: it reaches this shard or, if it was split, all shards that came from it.
+     *
+     * @return what keeps messages from being delivered, such as a receiver's older version; empty if none is left
+     */
+    public List<String> deliverMessages() {
+        return new DrivenRoute(this).deliverMessages();
+    }
+
+    boolean isHalted() {
+        return halt.isPresent();
+    }
+
     Stream<ShardDriver> serving() {
         return split ? halves.stream().flatMap(ShardDriver::serving) : Stream.of(this);
     }
@@ -339,25 +351,12 @@ public final class ShardDriver implements AutoCloseable {
 
     /** Splits the shard by ranges into {@code NAME-a} and {@code NAME-b}. The boundary is the first key of the second half. */
     public List<ShardDriver> splitAt(String boundary) {
-        if (boundary.isEmpty()) {
-            throw new IllegalArgumentException("the boundary is empty, so the first half would get no keys");
-        }
-        return split(new KeyRanges(
-                List.of(new KeyRanges.Range("", boundary, half("a")), new KeyRanges.Range(boundary, "", half("b")))));
+        return split(Divisions.at(shard(), boundary));
     }
 
     /** Splits the shard by the hashes of its keys into {@code NAME-a} and {@code NAME-b}. */
     public List<ShardDriver> split() {
-        int splits = leader.replica().machine().ownedKeys().rules().size();
-        List<ShardId> arcs = new ArrayList<>();
-        for (int pair = 0; pair < 1 << splits; pair++) { // Each split halves the arcs of the one before.
-            arcs.addAll(List.of(half("a"), half("b")));
-        }
-        return split(new HashRing(arcs));
-    }
-
-    private ShardId half(String suffix) {
-        return new ShardId(shard() + "-" + suffix);
+        return split(Divisions.byHash(shard(), leader.replica().machine().ownedKeys()));
     }
 
     /**
@@ -370,12 +369,7 @@ public final class ShardDriver implements AutoCloseable {
      */
     public List<ShardDriver> split(Route division) {
         checkServing();
-        if (division.shards().size() != 2
-                || division.shards().contains(shard())
-                || new HashRing(List.of(shard())).leavesOut(division)) {
-            throw new IllegalArgumentException(
-                    "a split needs a route that sends every key to one of two new shards: " + division);
-        }
+        Divisions.check(shard(), division);
         List<ShardDriver> made =
                 division.shards().stream().map(name -> openHalf(name, division)).toList();
         split = true;

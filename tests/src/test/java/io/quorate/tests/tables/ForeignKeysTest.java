@@ -2,9 +2,14 @@ package io.quorate.tests.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.quorate.tables.Range;
 import io.quorate.tables.Refusal;
 import io.quorate.tables.Request;
+import io.quorate.tables.Schema;
+import io.quorate.tables.Table;
+import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.tests.kit.ApplicationCheck;
 import io.quorate.tests.kit.CheckFailedError;
@@ -16,13 +21,21 @@ import io.quorate.tests.tables.Depot.Look;
 import io.quorate.tests.tables.Depot.Use;
 import io.quorate.wal.log.IdempotencyKey;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 class ForeignKeysTest {
+    sealed interface Spans extends Request<Long> {}
+
+    record Sweep(String key, int range) implements Spans {}
+
+    record Survey(String key, int range) implements Spans {}
+
     private final ShardDriver shard = ShardDriver.of(Depot::new);
     private final TableClient depots = TableClient.of(Depot.SCHEMA, shard.route());
 
@@ -65,6 +78,42 @@ class ForeignKeysTest {
         }
         assertThat(depots.call(new Look(8, 7, use))).isEqualTo(1);
         assertThat(depots.call(new Find(7))).isEqualTo(1);
+    }
+
+    @Test
+    void aRangeWithTwoBoundsIsRefusedIfItIncludesAKeyOfAnotherShard() {
+        record Word(String text) {}
+        record Count(int number) {}
+        Table<Word, Word> words = Table.of("words", Word.class, Word.class);
+        Table<Count, Count> counts = Table.of("counts", Count.class, Count.class);
+        Map<Range<?>, Boolean> allowed = Map.of(
+                words.all().from("a").to("m"), true,
+                words.all().from("a").to("ma"), false,
+                words.all().from("n").to("m"), true,
+                words.all().from("a"), true,
+                counts.all().from(2).to(4), true,
+                counts.all().from(2).to(11), true,
+                counts.all().from(-5).to(3), false,
+                counts.all().from(10_000).to(30_000), true,
+                counts.all().from(2).to(30_000), false);
+        List<Range<?>> ranges = List.copyOf(allowed.keySet());
+        Schema schema = Schema.builder("ranges", Spans.class)
+                .table(words)
+                .table(counts)
+                .command(Sweep.class, (it, state) -> state.count(ranges.get(it.range())))
+                .query(Survey.class, (it, state) -> state.count(ranges.get(it.range())))
+                .build();
+        try (ShardDriver whole = ShardDriver.of(() -> new TableApplication(schema))) {
+            TableClient client = TableClient.of(schema, whole.route());
+            IntStream.range(0, ranges.size()).forEach(i -> client.call(new Sweep("a", i)));
+            whole.splitAt("m").get(0).splitAt("0");
+            for (int i = 0; i < ranges.size(); i++) {
+                for (Request<Long> request : List.of(new Sweep("a", i), new Survey("a", i))) {
+                    Throwable thrown = catchThrowable(() -> client.call(request));
+                    assertThat(thrown instanceof Refusal).as("%s", request).isEqualTo(!allowed.get(ranges.get(i)));
+                }
+            }
+        }
     }
 
     @ParameterizedTest

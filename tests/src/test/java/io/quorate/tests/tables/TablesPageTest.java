@@ -15,19 +15,18 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Holds docs/tables.md to examples/orders. A Java block with an output runs against the example, and any other is an excerpt of it. */
+/** Holds the pages on tables to their examples. A Java block with an output runs against the example, and any other is an excerpt of it. */
 class TablesPageTest {
-    private static final Path PAGE = Path.of("../docs/tables.md");
-    private static final Path EXAMPLE = Path.of("../examples/orders/src/main/java/com/example/orders/Orders.java");
     private static final Pattern CODE_AND_OUTPUT = Pattern.compile("```java\\n([^`]*)```(?:\\s*```text\\n([^`]*)```)?");
 
     private static final String PROGRAM = """
-            package com.example.orders;
+            package com.example.%1$s;
 
-            import com.example.orders.Orders.*;
+            import com.example.%1$s.%2$s.*;
             import io.quorate.tables.*;
             import io.quorate.tests.kit.*;
             import java.time.*;
@@ -35,18 +34,37 @@ class TablesPageTest {
 
             public class Program {
                 public static void run(java.io.PrintStream out) {
-                    %s
+                    %3$s
                     shard.close();
                 }
             }
             """;
 
+    enum Page {
+        TABLES("tables.md", "orders", "Orders"),
+        MESSAGES("messages.md", "bank", "Bank");
+
+        private final Path text;
+        private final String project;
+        private final String type;
+
+        Page(String file, String project, String type) {
+            this.text = Path.of("../docs", file);
+            this.project = project;
+            this.type = type;
+        }
+
+        Path example() {
+            return Path.of("../examples", project, "src/main/java/com/example", project, type + ".java");
+        }
+    }
+
     @TempDir
     private Path directory;
 
-    private static List<MatchResult> blocks(boolean withOutput) throws IOException {
+    private static List<MatchResult> blocks(Page page, boolean withOutput) throws IOException {
         List<MatchResult> blocks = CODE_AND_OUTPUT
-                .matcher(Files.readString(PAGE))
+                .matcher(Files.readString(page.text))
                 .results()
                 .filter(block -> (block.group(2) != null) == withOutput)
                 .toList();
@@ -54,23 +72,27 @@ class TablesPageTest {
         return blocks;
     }
 
-    @Test
-    void eachParagraphOfAnExcerptIsInTheExample() throws IOException {
-        String example = Files.readString(EXAMPLE);
-        for (MatchResult block : blocks(false)) {
+    @ParameterizedTest
+    @EnumSource
+    void eachParagraphOfAnExcerptIsInTheExample(Page page) throws IOException {
+        String example = Files.readString(page.example());
+        for (MatchResult block : blocks(page, false)) {
             assertThat(example).containsIgnoringWhitespaces(block.group(1).split("\n\n"));
         }
     }
 
-    @Test
-    void theCallsPrintWhatThePageShows() throws Exception {
-        List<MatchResult> blocks = blocks(true);
-        compile(PROGRAM.formatted(joined(blocks, 1).replace("System.out", "out")));
+    @ParameterizedTest
+    @EnumSource
+    void theCallsPrintWhatThePageShows(Page page) throws Exception {
+        List<MatchResult> blocks = blocks(page, true);
+        compile(
+                page,
+                PROGRAM.formatted(page.project, page.type, joined(blocks, 1).replace("System.out", "out")));
 
         ByteArrayOutputStream printed = new ByteArrayOutputStream();
         URL[] classes = {directory.toUri().toURL()};
         try (URLClassLoader loader = new URLClassLoader(classes, getClass().getClassLoader())) {
-            loader.loadClass("com.example.orders.Program")
+            loader.loadClass("com.example." + page.project + ".Program")
                     .getMethod("run", PrintStream.class)
                     .invoke(null, new PrintStream(printed, true, StandardCharsets.UTF_8));
         }
@@ -82,11 +104,17 @@ class TablesPageTest {
         return blocks.stream().map(block -> block.group(group)).collect(Collectors.joining());
     }
 
-    private void compile(String program) throws IOException {
+    private void compile(Page page, String program) throws IOException {
         Path source = Files.writeString(directory.resolve("Program.java"), program);
         String classPath = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         String[] arguments = {
-            "-proc:none", "-cp", classPath, "-d", directory.toString(), EXAMPLE.toString(), source.toString()
+            "-proc:none",
+            "-cp",
+            classPath,
+            "-d",
+            directory.toString(),
+            page.example().toString(),
+            source.toString()
         };
         ByteArrayOutputStream problems = new ByteArrayOutputStream();
         int status = ToolProvider.getSystemJavaCompiler().run(null, problems, problems, arguments);

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -107,6 +108,31 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
         rules = List.copyOf(rules);
     }
 
+    /** Returns the keys that a route sends to a shard. The result stays equal while only other shards of the route are split. */
+    public static OwnedKeys shareOf(Route route, ShardId shard) {
+        ShardId own = new ShardId("own");
+        ShardId other = new ShardId("other");
+        if (route instanceof KeyRanges ranges) {
+            Route part = new KeyRanges(ranges.ranges().stream()
+                    .filter(range -> range.shard().equals(shard))
+                    .map(range -> new KeyRanges.Range(range.from(), range.to(), own))
+                    .toList());
+            return new OwnedKeys(List.of(new Rule(own, List.of(part, new HashRing(List.of(other))))), Stage.DROPPED);
+        }
+        List<ShardId> arcs = ((HashRing) route)
+                .arcs().stream().map(arc -> arc.equals(shard) ? own : other).toList();
+        while (arcs.size() % 2 == 0 && everyOther(arcs, 0).equals(everyOther(arcs, 1))) {
+            arcs = everyOther(arcs, 0);
+        }
+        return new OwnedKeys(List.of(new Rule(own, List.of(new HashRing(arcs)))), Stage.DROPPED);
+    }
+
+    private static List<ShardId> everyOther(List<ShardId> arcs, int first) {
+        return IntStream.range(0, arcs.size() / 2)
+                .mapToObj(pair -> arcs.get(2 * pair + first))
+                .toList();
+    }
+
     public boolean isAll() {
         return rules.isEmpty();
     }
@@ -146,6 +172,22 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
 
     public boolean owns(Bytes key) {
         return isAll() || otherOwner(key).isEmpty();
+    }
+
+    /** Returns true if it owns all keys from one up to before another, or to the end. A hash ring spreads any range over its shards. */
+    public boolean ownsAll(Bytes from, Optional<Bytes> to) {
+        if (routes().anyMatch(
+                        route -> route instanceof HashRing && route.shards().size() > 1)) {
+            return false;
+        }
+        Optional<Bytes> at = Optional.of(from);
+        while (at.isPresent() && (to.isEmpty() || at.get().compareTo(to.get()) < 0)) {
+            if (!owns(at.get())) {
+                return false;
+            }
+            at = nextBoundary(at.get());
+        }
+        return true;
     }
 
     /** Returns the shard that a key went to, which may have been split since; empty if the key is this shard's. */

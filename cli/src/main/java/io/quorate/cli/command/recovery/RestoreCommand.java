@@ -359,11 +359,14 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     }
 
     private void warnOfOriginal(ShardRestore restore, ArchiveManifest manifest) {
-        String warning = restore.warning()
+        warn(restore.warning()
                 .orElse((snapshot == null ? "the archive" : "the snapshot")
                         + " does not tell whether the original shard " + manifest.shard()
                         + " still takes writes, or a standby has taken its place, and this restore stops neither; check"
-                        + " both before you move its clients");
+                        + " both before you move its clients"));
+    }
+
+    private void warn(String warning) {
         warnings = Stream.concat(warnings.stream(), Stream.of(warning)).toList();
         output().note("warning: " + warning);
     }
@@ -408,6 +411,7 @@ public final class RestoreCommand extends OnObjects implements Runnable {
             Restored done = restore.open(reserved);
             if (files == null) {
                 warnOfOriginal(restore, manifest);
+                restore.warningOfMessages(shard()).ifPresent(this::warn);
             }
             return done;
         } catch (IOException | AdminException e) {

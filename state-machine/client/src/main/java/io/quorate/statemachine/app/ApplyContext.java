@@ -16,6 +16,11 @@ public interface ApplyContext {
         return entry.lsn().value();
     }
 
+    /** Returns a number that changes where a split, a promotion, a restore or a recovery continues the log. API: internal. */
+    default long timelineOf(LogEntry entry) {
+        return 0;
+    }
+
     /**
      * Returns the wall-clock time of the entry that is being applied, in milliseconds since 1970: what its leader's clock showed, to
      * within 50 ms. It is equal on all replicas, standbys and restores. It never goes back, so it stands still while the clock is

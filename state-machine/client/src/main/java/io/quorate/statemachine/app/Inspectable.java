@@ -18,8 +18,21 @@ public interface Inspectable {
         }
     }
 
-    /** What waits for an operator in a state: a backlog for each outbox, and the unique indexes that duplicates keep unready. */
-    record Report(List<Backlog> backlogs, List<String> blockedIndexes) {}
+    /**
+     * The messages that a shard has yet to deliver, and those that its handlers have refused.
+     *
+     * @param inUse true if the shard declares messages, or has ever sent or received one
+     * @param oldestMillis the wall-clock time at which the oldest pending one was sent
+     * @param refused counted up to 10,000
+     */
+    record MessageCounts(boolean inUse, long pending, Optional<Long> oldestMillis, long refused) {
+        public long ageSeconds(long nowMillis) {
+            return Math.max(0, nowMillis - oldestMillis.orElse(nowMillis)) / 1000;
+        }
+    }
+
+    /** What waits for an operator in a state: a backlog for each outbox, the unique indexes that duplicates keep unready, and messages. */
+    record Report(List<Backlog> backlogs, List<String> blockedIndexes, MessageCounts messages) {}
 
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);

@@ -42,4 +42,12 @@ public interface StateTransaction extends StateView, ApplyContext {
     default void deletePrefix(Bytes prefix) {
         deleteRange(prefix, StateView.endOfPrefix(prefix));
     }
+
+    /** Keeps the entry's writes and timers so far, for a library that applies several commands in one entry. API: internal. */
+    default void keepChanges() {}
+
+    /** Takes back the writes and timers since the last {@link #keepChanges}. API: internal. */
+    default void undoChanges() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot undo a part of an entry");
+    }
 }

@@ -49,6 +49,11 @@ public interface StateView {
         return true;
     }
 
+    /** Returns whether the shard {@linkplain #owns owns} all keys from one up to before another, or to the end. API: internal. */
+    default boolean ownsAll(Bytes from, Optional<Bytes> to) {
+        return true;
+    }
+
     /** Returns the least key after all keys that start with a prefix. There is none if the prefix is empty or has only bytes 0xff. */
     static Optional<Bytes> endOfPrefix(Bytes prefix) {
         for (int last = prefix.length() - 1; last >= 0; last--) {

@@ -5,12 +5,15 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.ship.Numbering;
+import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -39,6 +42,10 @@ public final class BatchTransaction implements StateTransaction {
     private ToLongFunction<LogEntry> wallClock = StateTransaction.super::wallClockMillis;
     private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
     private IntSupplier featureLevel = StateTransaction.super::featureLevel;
+    private ToLongFunction<LogEntry> timelines = StateTransaction.super::timelineOf;
+    private Supplier<OwnedKeys> ownedKeys = () -> OwnedKeys.ALL;
+    private Runnable keepTimers = () -> {};
+    private Runnable undoTimers = () -> {};
     private Predicate<Bytes> ownership = StateTransaction.super::owns;
     private Runnable forgetKey = StateTransaction.super::forgetKeyIfRefused;
     private Consumer<RuntimeException> failures = StateTransaction.super::reportFailure;
@@ -94,6 +101,35 @@ public final class BatchTransaction implements StateTransaction {
         return revisions.applyAsLong(entry);
     }
 
+    /** Sets what {@link #revisionOf} and {@link #timelineOf} return. API: internal. */
+    public void useNumbering(Supplier<Numbering> ofShard) {
+        revisions = entry -> ofShard.get().revisionOf(entry.lsn());
+        timelines = entry -> ofShard.get().epochOf(entry.lsn(), 0);
+    }
+
+    @Override
+    public long timelineOf(LogEntry entry) {
+        return timelines.applyAsLong(entry);
+    }
+
+    /** Sets what {@link #keepChanges} and {@link #undoChanges} do to the timers. API: internal. */
+    public void useTimerSavepoints(Runnable keep, Runnable undo) {
+        keepTimers = keep;
+        undoTimers = undo;
+    }
+
+    @Override
+    public void keepChanges() {
+        savepoint();
+        keepTimers.run();
+    }
+
+    @Override
+    public void undoChanges() {
+        rollback();
+        undoTimers.run();
+    }
+
     /** Sets what {@link #wallClockMillis} returns. */
     public void useWallClock(ToLongFunction<LogEntry> ofShard) {
         wallClock = ofShard;
@@ -122,6 +158,17 @@ public final class BatchTransaction implements StateTransaction {
     @Override
     public boolean owns(Bytes routingKey) {
         return ownership.test(routingKey);
+    }
+
+    /** Sets what {@link #owns} and {@link #ownsAll} return. API: internal. */
+    public void useOwnedKeys(Supplier<OwnedKeys> ofShard) {
+        ownership = key -> ofShard.get().owns(key);
+        ownedKeys = ofShard;
+    }
+
+    @Override
+    public boolean ownsAll(Bytes from, Optional<Bytes> to) {
+        return ownedKeys.get().ownsAll(from, to);
     }
 
     /** Sets who hears of {@link #reportFailure}. API: internal. */

@@ -40,9 +40,14 @@ final class EmbeddedClient implements AutoCloseable {
             throw new IllegalStateException("node " + config.node() + " is closed");
         }
         if (client.isEmpty() || client.get().isClosed()) {
-            client = Optional.of(CallRouting.client(settings(), this::route));
+            client = Optional.of(another());
         }
         return client.get();
+    }
+
+    /** Makes a further client, which the caller closes. */
+    QuorateClient another() {
+        return CallRouting.client(settings(), this::route);
     }
 
     private ClientConfig settings() {

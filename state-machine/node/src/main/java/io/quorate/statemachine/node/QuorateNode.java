@@ -24,6 +24,7 @@ import io.quorate.statemachine.lineage.HostedLineage;
 import io.quorate.statemachine.lineage.HostedView;
 import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.lineage.ShippedNotes;
+import io.quorate.statemachine.messages.MessageModule;
 import io.quorate.statemachine.net.library.Library;
 import io.quorate.statemachine.node.check.Preflight;
 import io.quorate.statemachine.node.ops.ArchiveLosses;
@@ -342,6 +343,7 @@ public final class QuorateNode implements AutoCloseable {
                     .isPresent()));
             modules.attach(new RecoveryOperations(chunks));
             modules.attach(new RepairModule(setAside, config.seeds()));
+            modules.attach(new MessageModule(client::another));
             modules.attach(duties);
             this.takeover = config.shipping().promoteAfter().map(after -> new StandbyTakeover(after, System::nanoTime));
             this.transitions = background.timer(config.node() + "-transition", Stop.INTERRUPT);

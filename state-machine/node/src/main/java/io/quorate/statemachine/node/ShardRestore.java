@@ -1,5 +1,6 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.admin.RestoredMessages;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
@@ -399,6 +400,13 @@ public final class ShardRestore {
         }
         RestoreProgress.end(calls, reserved.descriptor());
         return restored;
+    }
+
+    /** After {@link #open}, says what may have happened to the shard's messages; empty if it exchanges none with other shards. */
+    public Optional<String> warningOfMessages(ShardId shard) {
+        return RestoredMessages.mayHaveMessages(archive.manifest().application())
+                ? RestoredMessages.warning(calls, List.of(shard))
+                : Optional.empty();
     }
 
     private boolean checksOutcomes() {

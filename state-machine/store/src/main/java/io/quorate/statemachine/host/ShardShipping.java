@@ -1,6 +1,7 @@
 package io.quorate.statemachine.host;
 
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
@@ -147,6 +148,16 @@ public interface ShardShipping {
     /** Returns the application's report on its state if it makes one, and this replica is the ready leader of a primary. */
     default Optional<Inspectable.Report> inspection() {
         return Optional.empty();
+    }
+
+    /** Returns the application if it can send messages, and this replica is the ready leader of a primary. */
+    default Optional<MessageSender> messageSender() {
+        return Optional.empty();
+    }
+
+    /** Completes on the leader once each synchronous standby has an entry, and fails after the timeout. */
+    default CompletableFuture<Void> awaitStandbys(Lsn lsn, Duration timeout) {
+        return CompletableFuture.allOf();
     }
 
     /** Returns true if this build of the application names the keys of its requests. */

@@ -8,7 +8,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.ship.OwnedKeys;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Applies a shard's {@link OwnedKeys} to the keys that an application names for its requests. Only a leader checks commands, before it logs
@@ -55,15 +55,20 @@ public final class NamedKeys {
         }
     }
 
-    /** Returns a view that shows all rows, and answers {@link StateView#owns} by a predicate. */
-    public static StateView view(Predicate<Bytes> owns, StateView rows) {
-        return new OwningView(owns, rows);
+    /** Returns a view that shows all rows, and answers {@link StateView#owns} by the keys that it asks for each time. */
+    public static StateView view(Supplier<OwnedKeys> owned, StateView rows) {
+        return new OwningView(owned, rows);
     }
 
-    private record OwningView(Predicate<Bytes> ownership, StateView rows) implements StateView {
+    private record OwningView(Supplier<OwnedKeys> owned, StateView rows) implements StateView {
         @Override
         public boolean owns(Bytes routingKey) {
-            return ownership.test(routingKey);
+            return owned.get().owns(routingKey);
+        }
+
+        @Override
+        public boolean ownsAll(Bytes from, Optional<Bytes> to) {
+            return owned.get().ownsAll(from, to);
         }
 
         @Override

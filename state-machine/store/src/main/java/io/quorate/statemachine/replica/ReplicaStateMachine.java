@@ -183,13 +183,14 @@ public final class ReplicaStateMachine {
                 stored, batch, Keyspace.USER, () -> system.versions().current().applyVersion());
         timers.begin(batch);
         answers.begin(batch);
-        transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useOwnedKeys(keys::owned);
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
+        transaction.useTimerSavepoints(timers::savepoint, timers::rollback);
         transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.useFailures(failure -> failures.accept(failure));
         transaction.useWallClock(wallClock::millisOf);
-        transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
+        transaction.useNumbering(() -> system.numbering().get());
         keys.begin(batch, transaction);
         migration.begin(batch, transaction);
     }

@@ -128,12 +128,13 @@ public final class StoreEntryApplier implements EntryApplier {
                         .applyVersion());
         timers.begin(batch);
         answers.begin(batch);
-        transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useOwnedKeys(keys::owned);
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
+        transaction.useTimerSavepoints(timers::savepoint, timers::rollback);
         transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.useWallClock(wallClock::millisOf);
-        transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
+        transaction.useNumbering(() -> system.numbering().get());
         keys.begin(batch, transaction);
         migration.begin(batch, transaction);
         List<ApplyResult> results = new ArrayList<>(fresh.size());

@@ -71,6 +71,8 @@ public final class StoredTimers implements Timers {
     private TimerShares shares = TimerShares.NONE;
     private long pending;
     private long serial;
+    private long savedPending;
+    private long savedSerial;
     private boolean changed;
     private Optional<Fired> fired = Optional.empty();
     private OptionalLong repeatAtMillis = OptionalLong.empty();
@@ -201,11 +203,22 @@ public final class StoredTimers implements Timers {
         }
     }
 
+    void savepoint() {
+        savedPending = pending;
+        savedSerial = serial;
+        rows.savepoint();
+    }
+
+    void rollback() {
+        rows.rollback();
+        firstWasRemoved |= serial != savedSerial;
+        pending = savedPending;
+        serial = savedSerial;
+    }
+
     /** Calls the application, and undoes its changes of timers if it refuses the entry. */
     ApplyResult apply(Application application, LogEntry entry, StateTransaction transaction) {
-        long pendingBefore = pending;
-        long serialBefore = serial;
-        rows.savepoint();
+        savepoint();
         ApplyResult result;
         try {
             result = application.apply(entry, transaction);
@@ -216,11 +229,8 @@ public final class StoredTimers implements Timers {
             result = ApplyResult.refusal(e.getMessage());
         }
         if (result.refused()) {
-            rows.rollback();
+            rollback();
             effects.drain();
-            firstWasRemoved |= serial != serialBefore;
-            pending = pendingBefore;
-            serial = serialBefore;
             if (fired.isPresent() && repeatAtMillis.isPresent()) {
                 schedule(
                         fired.get().id(),

@@ -41,8 +41,9 @@ public record Catalog(
     /** An outbox, with the shape of its events. */
     public record OutboxInfo(String name, Shape event) implements Named {}
 
-    /** A command that clients send, or one that only a timer sends. */
-    public record CommandInfo(String name, Shape request, Shape result, boolean timer) implements Named {}
+    /** A command that clients send, or one that only a timer or only a handler sends. */
+    public record CommandInfo(String name, Shape request, Shape result, boolean timer, boolean message)
+            implements Named {}
 
     public Catalog {
         tables = sorted(tables);

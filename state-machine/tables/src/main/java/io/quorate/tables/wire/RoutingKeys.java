@@ -33,6 +33,12 @@ public final class RoutingKeys {
         return SCALARS.contains(field) || field instanceof Shape.EnumOf;
     }
 
+    /** Returns true if a tuple begins with a number, whose order is not that of its routing key. */
+    public static boolean isNumber(Bytes tuple) {
+        int type = tuple.at(0);
+        return type != STRING && type != BYTES && type != UUID;
+    }
+
     /**
      * Returns the routing key of the tuple whose first element begins at an offset.
      *

@@ -48,6 +48,7 @@ public final class HandOverOps {
      * @param ownedKeys absent if it owns all
      * @param ticket the present {@code DemotionTicket}; absent below feature level 10
      * @param namesKeys true if the leader's application names the keys of its requests; otherwise absent
+     * @param exchangesMessages true if it is a primary that exchanges messages with other shards; otherwise absent
      */
     public record LogState(
             long lsn,
@@ -62,7 +63,8 @@ public final class HandOverOps {
             Optional<String> obstacle,
             Optional<Bytes> ownedKeys,
             Optional<Bytes> ticket,
-            Optional<Boolean> namesKeys) {
+            Optional<Boolean> namesKeys,
+            Optional<Boolean> exchangesMessages) {
         public OwnedKeys keys() {
             return ownedKeys.map(OwnedKeys::decode).orElse(OwnedKeys.ALL);
         }

@@ -109,6 +109,8 @@ public record ClusterFinding(
         MIGRATION_STOPPED(Severity.WARNING),
         KEYS_UNCLAIMED(Severity.WARNING),
         INDEX_UNREADY(Severity.WARNING),
+        MESSAGES_PENDING(Severity.WARNING),
+        MESSAGES_REFUSED(Severity.WARNING),
         SHARD_CREATING(Severity.WARNING),
         SHARD_AT_RISK(Severity.WARNING),
         NO_ROOM_FOR_COPY(Severity.NOTICE),

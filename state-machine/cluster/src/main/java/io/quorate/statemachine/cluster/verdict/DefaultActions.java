@@ -312,6 +312,9 @@ final class DefaultActions {
                         run("shards", "claim", shard).explained("Give it its keys, which deletes nothing."));
             case INDEX_UNREADY ->
                 List.of(inspect("List the duplicates, and change or delete their rows.", "tables", "list", shard));
+            case MESSAGES_PENDING -> List.of(WAIT.explained("They are delivered once the cause is removed."));
+            case MESSAGES_REFUSED ->
+                List.of(inspect("List them, and then send them again or discard them.", "tables", "refused", shard));
             case EVENTS_PENDING -> List.of(inspect("Start a relay for the outbox, or read its log if one runs."));
             case SHARD_CREATING ->
                 List.of(

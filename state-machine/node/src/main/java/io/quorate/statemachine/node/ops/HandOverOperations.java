@@ -62,7 +62,11 @@ final class HandOverOperations {
                         .map(OwnedKeys::encode),
                 Optional.of(standing.ticket().encode())
                         .filter(any -> status.versions().featureLevel() >= VersionSupport.OWNERSHIP),
-                Optional.of(true).filter(yes -> shard.shipping().namesKeys()));
+                Optional.of(true).filter(yes -> shard.shipping().namesKeys()),
+                shard.shipping()
+                        .inspection()
+                        .map(report -> report.messages().inUse())
+                        .filter(inUse -> inUse && !shard.shipping().ownedKeys().isAll()));
     }
 
     static AdminReplies.Logged demote(HostedShard shard, HandOverOps.Demotion request, Duration timeout) {

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.standby;
 
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
@@ -417,6 +418,18 @@ public final class LogShipping implements ShardShipping {
     @Override
     public Optional<Inspectable.Report> inspection() {
         return migration().flatMap(leads -> state.reader().inspection());
+    }
+
+    @Override
+    public Optional<MessageSender> messageSender() {
+        return state.application() instanceof MessageSender sender
+                ? migration().map(leads -> sender)
+                : Optional.empty();
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitStandbys(Lsn lsn, Duration timeout) {
+        return appends.standbys().await(lsn, System.nanoTime() + timeout.toNanos());
     }
 
     @Override

@@ -51,6 +51,16 @@ public final class AwaitedStandbys {
         return reached.computeIfAbsent(slot, name -> new Watermark(0));
     }
 
+    /** Completes once each awaited standby has an entry, and fails at the deadline. */
+    public CompletableFuture<Void> await(Lsn lsn, long deadlineNanos) {
+        return CompletableFuture.allOf(awaited().stream()
+                .map(slot -> mark(slot.name()).await(lsn.value(), deadlineNanos).exceptionally(late -> {
+                    throw new ReadUnavailableException(
+                            RejectReason.DEADLINE, "standby " + slot.name() + " has not confirmed entry " + lsn);
+                }))
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
     /** Answers an append, as soon as it may be. */
     void answer(PendingAppend append, AppendOutcome outcome) {
         List<Slot> awaited = awaited();

@@ -78,6 +78,11 @@ final class GuardedView implements StateView {
     }
 
     @Override
+    public boolean ownsAll(Bytes from, Optional<Bytes> to) {
+        return state.ownsAll(from, to);
+    }
+
+    @Override
     public Optional<Bytes> get(Bytes key) {
         Optional<Bytes> value = state.get(key);
         count(key, value.orElse(Bytes.EMPTY));

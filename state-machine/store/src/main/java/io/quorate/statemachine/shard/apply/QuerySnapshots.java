@@ -43,7 +43,7 @@ final class QuerySnapshots {
 
         /** The owned keys are read only if the query asks for them. */
         StateView view() {
-            return NamedKeys.view(key -> ownedKeys().owns(key), shared.view);
+            return NamedKeys.view(this::ownedKeys, shared.view);
         }
 
         /** Returns the keys that the shard owned in this very state. */

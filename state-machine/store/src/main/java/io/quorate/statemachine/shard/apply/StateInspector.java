@@ -62,6 +62,7 @@ final class StateInspector {
                                 ? it
                                 : new Backlog(it.outbox(), it.events(), it.more(), Optional.of(openedMillis)))
                         .toList(),
-                report.blockedIndexes());
+                report.blockedIndexes(),
+                report.messages());
     }
 }

@@ -42,6 +42,15 @@ final class WatchedView implements StateView {
     }
 
     @Override
+    public boolean ownsAll(Bytes from, Optional<Bytes> to) {
+        try {
+            return state.ownsAll(from, to);
+        } catch (StateStoreException e) {
+            throw remember(e);
+        }
+    }
+
+    @Override
     public Optional<Bytes> get(Bytes key) {
         try {
             return state.get(key);

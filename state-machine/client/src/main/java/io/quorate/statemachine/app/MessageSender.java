@@ -1,0 +1,60 @@
+package io.quorate.statemachine.app;
+
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.ship.OwnedKeys;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** An {@link Application} whose state holds commands for other shards. Its leader, or the test kit, runs a courier. API: internal. */
+public interface MessageSender {
+    /** The answer to a query, and the last entry of the state that has given it. */
+    record Answer(Lsn applied, Bytes value) {}
+
+    /** How a courier reaches the shards. No method blocks, and the host takes another step after a future has completed. */
+    interface Network {
+        /**
+         * Returns the keys of each shard that the sender can reach; empty while that is unknown.
+         *
+         * @param routed true if the state has been one of several shards, so that it must not take all keys for its own while it has no route
+         */
+        Optional<Map<ShardId, OwnedKeys>> receivers(boolean routed);
+
+        /** Says that a receiver has not taken a message, so that the host reads the route again. */
+        void refreshReceivers();
+
+        /** Asks the sender's state. Its synchronous standbys have all that the answer shows. */
+        CompletableFuture<Answer> read(Bytes query);
+
+        CompletableFuture<AppendOutcome> append(ShardId shard, Bytes command);
+    }
+
+    /** Delivers the messages of one shard. Any number of couriers may run for it, and each may be dropped at any time. Not thread-safe. */
+    interface Courier {
+        /** The shortest pause after a failure. A shorter one means that work is left. */
+        long RETRY_MILLIS = 100;
+
+        /**
+         * Does what is due.
+         *
+         * @param applied the last entry of the sender's state
+         * @return the pause until the next step, unless an entry is applied or a future completes first
+         */
+        long step(long nowMillis, Lsn applied);
+
+        /** Returns true if the shard is known to have sent a message at some time. */
+        boolean hasSent();
+
+        /** Returns how many messages it has delivered and deleted. */
+        long delivered();
+
+        /** Describes what keeps messages from each receiver that does not take them. */
+        List<String> obstacles();
+    }
+
+    Courier courier(ShardId sender, Network network);
+}

@@ -1,0 +1,104 @@
+package io.quorate.statemachine.messages;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.kv.KvEntry;
+import io.quorate.statemachine.kv.KvQuery;
+import io.quorate.statemachine.kv.client.KvClient;
+import io.quorate.statemachine.route.RouteJson;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.HashRing;
+import io.quorate.topology.route.Route;
+import io.quorate.wal.log.Bytes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The cluster's routes, read again while couriers ask for them. An outdated route is safe, because a receiver takes no message for a key that
+ * it does not own. One thread uses an instance.
+ */
+final class KnownRoutes {
+    private static final Logger log = LoggerFactory.getLogger(KnownRoutes.class);
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long MIN_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** @param askedNanos when the read began */
+    record Reading(List<Route> routes, long askedNanos) {
+        /** Returns the routes by which a shard may send: those with the most shards among its own, or else one to itself. */
+        List<Route> of(ShardId shard) {
+            List<Route> own = routes.stream()
+                    .filter(route -> route.shards().contains(shard))
+                    .distinct()
+                    .sorted(Comparator.comparingInt(route -> -route.shards().size()))
+                    .toList();
+            return own.isEmpty()
+                    ? List.of(new HashRing(List.of(shard)))
+                    : own.stream()
+                            .filter(route ->
+                                    route.shards().size() == own.get(0).shards().size())
+                            .toList();
+        }
+
+        boolean has(ShardId shard) {
+            return routes.stream().anyMatch(route -> route.shards().contains(shard));
+        }
+    }
+
+    private final Supplier<QuorateClient> client;
+    private final Runnable onRead;
+    private volatile Optional<Reading> last = Optional.empty();
+    private CompletableFuture<?> reading = CompletableFuture.completedFuture(List.of());
+    private long askedNanos = System.nanoTime() - MAX_AGE_NANOS;
+
+    KnownRoutes(Supplier<QuorateClient> client, Runnable onRead) {
+        this.client = client;
+        this.onRead = onRead;
+    }
+
+    Optional<Reading> get() {
+        readIfOlder(MAX_AGE_NANOS);
+        return last;
+    }
+
+    void refresh() {
+        readIfOlder(MIN_AGE_NANOS);
+    }
+
+    private void readIfOlder(long ageNanos) {
+        long now = System.nanoTime();
+        if (reading.isDone() && now - askedNanos >= ageNanos) {
+            askedNanos = now;
+            reading = KvClient.of(client.get().shard(ShardId.METADATA))
+                    .scanAsync(KvQuery.prefix(Bytes.utf8(RouteJson.PREFIX)), Integer.MAX_VALUE)
+                    .thenAccept(entries -> {
+                        last = Optional.of(new Reading(
+                                entries.stream()
+                                        .flatMap(entry -> parse(entry).stream())
+                                        .toList(),
+                                now));
+                        onRead.run();
+                    })
+                    .whenComplete((done, failure) -> {
+                        if (failure != null) {
+                            log.debug("the routes cannot be read now, so messages go by the known ones", failure);
+                        }
+                    });
+        }
+    }
+
+    private static Optional<Route> parse(KvEntry entry) {
+        try {
+            return RouteJson.find(JSON.readTree(entry.value().utf8()));
+        } catch (JsonProcessingException e) {
+            throw new IllegalStateException("the metadata's " + entry.key().utf8() + " is not JSON", e);
+        }
+    }
+}

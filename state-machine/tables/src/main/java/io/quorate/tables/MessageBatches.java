@@ -1,0 +1,121 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.wire.Messages.Batch;
+import io.quorate.tables.wire.Messages.Collect;
+import io.quorate.tables.wire.Messages.Collected;
+import io.quorate.tables.wire.Messages.Cursor;
+import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.wire.Messages.Message;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.ship.OwnedKeys;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** Sorts the next pending messages by receiver. Cursors that lie close together share one scan of the queue. */
+final class MessageBatches {
+    /** Bounds the time for which one entry keeps its receiver from other commands. */
+    private static final int MAX_BATCH_MESSAGES = 2048;
+
+    private static final int MAX_SCANNED_BYTES = 1 << 20;
+    /** The most that a message's origin, id and framing take. */
+    private static final int ENVELOPE_BYTES = 36;
+
+    /** The batch of one cursor. */
+    private static final class Filling {
+        final Cursor cursor;
+        final OwnedKeys keys;
+        final List<Message> messages = new ArrayList<>();
+        long bytes;
+        boolean full;
+        Batch result;
+
+        Filling(Cursor cursor) {
+            this.cursor = cursor;
+            this.keys = OwnedKeys.decode(cursor.keys());
+        }
+
+        void offer(Message message) {
+            bytes += ENVELOPE_BYTES + escapedLength(message.request());
+            full = !messages.isEmpty() && (bytes > cursor.maxBytes() || messages.size() == MAX_BATCH_MESSAGES);
+            if (!full) {
+                messages.add(new Message(
+                        message.origin(), message.id(), message.request().compact()));
+            }
+        }
+
+        void finish(Id scanned, boolean more) {
+            Id reached = scanned.isAfter(cursor.after()) ? scanned : cursor.after();
+            result =
+                    new Batch(messages, full ? messages.get(messages.size() - 1).id() : reached, full || more);
+        }
+    }
+
+    private final List<Filling> open;
+    private Id scanned;
+    private long scannedBytes;
+    private boolean more;
+
+    /** @param open sorted by their cursors */
+    private MessageBatches(List<Filling> open) {
+        this.open = open;
+        this.scanned = open.get(0).cursor.after();
+    }
+
+    static Collected collect(Collect query, StateView view) {
+        Optional<MessageQueue.Head> head = MessageQueue.head(view);
+        long pending = head.map(MessageQueue.Head::messages).orElse(0L);
+        boolean routed = head.map(MessageQueue.Head::routed).orElse(false);
+        if (pending == 0) {
+            return new Collected(head.isPresent(), routed, 0, List.of());
+        }
+        List<Filling> all = query.cursors().stream().map(Filling::new).toList();
+        List<Filling> open = new ArrayList<>(all);
+        open.sort(Comparator.comparing(filling -> filling.cursor.after()));
+        while (!open.isEmpty()) {
+            new MessageBatches(open).scan(view);
+            open.removeIf(filling -> filling.result != null);
+        }
+        return new Collected(
+                true,
+                routed,
+                pending,
+                all.stream().map(filling -> filling.result).toList());
+    }
+
+    /** Reads on from the first cursor, and finishes each batch whose cursor it reaches. */
+    private void scan(StateView view) {
+        MessageQueue.scan(view, scanned, pending -> visit(pending.message()));
+        open.stream()
+                .filter(filling -> !more || !filling.cursor.after().isAfter(scanned))
+                .forEach(filling -> filling.finish(scanned, more));
+    }
+
+    private boolean visit(Message message) {
+        more = open.get(0).full || scannedBytes >= MAX_SCANNED_BYTES;
+        if (more) {
+            return false;
+        }
+        scanned = message.id();
+        scannedBytes += ENVELOPE_BYTES + message.request().length();
+        Bytes routingKey = Handler.routingKeyOf(message.request());
+        for (Filling filling : open) {
+            if (!filling.full && scanned.isAfter(filling.cursor.after()) && filling.keys.owns(routingKey)) {
+                filling.offer(message);
+                break;
+            }
+        }
+        return true;
+    }
+
+    /** A tuple writes a zero byte as two. */
+    private static int escapedLength(Bytes bytes) {
+        int length = bytes.length();
+        for (int i = 0; i < bytes.length(); i++) {
+            length += bytes.at(i) == 0 ? 1 : 0;
+        }
+        return length;
+    }
+}
