@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Measures typed tables on three local nodes:  bench/tables/measure.sh ledger|import
+# Measures typed tables on three local nodes:  bench/tables/measure.sh ledger|import|messages
 #   ledger   runs the ledger on bytes and on tables in turn, ROUNDS times, each with a WARMUP and a DURATION in seconds
 #   import   imports accounts from JSON Lines, restarts the nodes with a version that has an index, and builds it
+#   messages runs transfers within a shard and across two in turn, ROUNDS times after a warm-up, each for a DURATION
 # SIZE_MIB is the size of the accounts together, and each node has a heap of 512 MiB. The ports from PORT + 1 to PORT + 3 must be free.
 # It takes the application from the test classes of bench, so run `mvn -B -DskipTests package` first.
 set -euo pipefail
@@ -17,7 +18,7 @@ fail() {
     exit 1
 }
 
-[[ ${1:-} == @(ledger|import) ]] || fail "name what to measure: ledger or import"
+[[ ${1:-} == @(ledger|import|messages) ]] || fail "name what to measure: ledger, import or messages"
 [[ -d $CLASSES/${package//.//} ]] || fail "$CLASSES lacks the application; run mvn -B -DskipTests package"
 work=$(mktemp -d)
 declare -A nodes=()
@@ -95,6 +96,21 @@ import() {
         "$package.TableLedger\$Indexed" "127.0.0.1:$((PORT + 1))" accounts 2>/dev/null | tail -n 1)
     [[ $indexed == "$rows" ]] || fail "the index has $indexed entries, but the table should have $rows rows"
     echo "The index has all $rows rows."
+    quorate status
+}
+
+messages() {
+    local build
+    make_jar crossing.jar CrossingLedger
+    export QUORATE_SERVER=127.0.0.1:$((PORT + 1)),127.0.0.1:$((PORT + 2)),127.0.0.1:$((PORT + 3))
+    for node in 1 2 3; do start $node crossing.jar; done
+    quorate init --voters 3 >/dev/null
+    printf '%s\n' 'shards: {low: {application: crossing-ledger, voters: 3}, high: {application: crossing-ledger, voters: 3}}' \
+        'routes: {ledger: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}' >"$work/topology.yaml"
+    quorate topology apply "$work/topology.yaml" --yes >/dev/null
+    read -r build <"$root/target/dist/current"
+    "${JAVA_HOME:+$JAVA_HOME/bin/}java" "${inlining[@]}" -cp "$root/target/dist/$build/quorate.jar:$work/crossing.jar" \
+        "$package.CrossingLedger" "127.0.0.1:$((PORT + 1))" $((SIZE_MIB * 4096)) "$ROUNDS" "$DURATION" | grep -E '^(round|The)'
     quorate status
 }
 
