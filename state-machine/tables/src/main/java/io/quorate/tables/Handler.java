@@ -91,6 +91,10 @@ final class Handler<Q, R> {
         return namesRows;
     }
 
+    Codec<Q> requests() {
+        return requests;
+    }
+
     Codec<R> results() {
         return results;
     }

@@ -1,10 +1,9 @@
 package io.quorate.tables;
 
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.wire.RefusalText;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A request was refused, and has changed nothing. A handler throws this to undo its writes, timers and events, and {@link TableClient}
@@ -42,10 +41,6 @@ public final class Refusal extends RuntimeException {
     public static final String HANDLER_FAILED = "handler-failed";
 
     private static final long serialVersionUID = 1;
-    private static final Pattern CODE = Pattern.compile("[a-z][a-z0-9-]{0,63}");
-
-    /** An empty code follows a message that ends like a code itself, as one that quotes a user's text may. */
-    private static final Pattern CODE_AT_END = Pattern.compile(" \\[code: (" + CODE + ")?]\\z");
 
     /** Null if there is none, because an {@code Optional} is not serializable. */
     private final String code;
@@ -59,7 +54,7 @@ public final class Refusal extends RuntimeException {
     /** @param code for programs to decide on: up to 64 lower-case letters, digits and dashes, of which the first is a letter */
     public Refusal(String code, String reason) {
         this(code, reason, false);
-        if (!CODE.matcher(code).matches()) {
+        if (!RefusalText.CODE.matcher(code).matches()) {
             throw new IllegalArgumentException("the code " + CodecException.quote(code)
                     + " must be up to 64 lower-case letters, digits and dashes, and begin with a letter");
         }
@@ -86,16 +81,12 @@ public final class Refusal extends RuntimeException {
 
     /** Returns the text that a shard answers with. Clients of 0.7 know the library's refusals by their texts, so those gain no code unasked. */
     String encode(boolean libraryCodes) {
-        String message = String.valueOf(getMessage());
-        if (code != null && (!fromLibrary || libraryCodes)) {
-            return message + " [code: " + code + "]";
-        }
-        return CODE_AT_END.matcher(message).find() ? message + " [code: ]" : getMessage();
+        return new RefusalText(getMessage(), code().filter(any -> !fromLibrary || libraryCodes)).encode();
     }
 
     static Refusal decode(String answer) {
-        Matcher end = CODE_AT_END.matcher(answer);
-        return end.find() ? new Refusal(end.group(1), answer.substring(0, end.start()), false) : new Refusal(answer);
+        RefusalText text = RefusalText.decode(answer);
+        return new Refusal(text.code().orElse(null), text.message(), false);
     }
 
     /** Returns the message of a failure or, if a record's constructor has caused it with a refusal, that of the refusal. */

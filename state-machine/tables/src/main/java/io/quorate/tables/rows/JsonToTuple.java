@@ -56,7 +56,12 @@ final class JsonToTuple {
 
     /** The element of each field of a row, in the order of the shape. */
     static List<Bytes> row(Shape.RecordOf shape, String line) {
-        return parse(line, converter -> converter.fields(shape));
+        return parse(line, true, converter -> converter.fields(shape));
+    }
+
+    /** The same for a request, which may have several lines. */
+    static List<Bytes> request(Shape.RecordOf shape, String text) {
+        return parse(text, false, converter -> converter.fields(shape));
     }
 
     /** The element for a field of a key, as an operator types it: a scalar or a constant without quotes, and anything else as JSON. */
@@ -66,7 +71,7 @@ final class JsonToTuple {
             text(out, shape, text);
             return out.toBytes();
         }
-        return parse(text, converter -> converter.element(shape));
+        return parse(text, true, converter -> converter.element(shape));
     }
 
     /** Whether each value of the shape has a plain text, which can be a name in a JSON object. */
@@ -79,18 +84,19 @@ final class JsonToTuple {
                 oneOf.cases().get(indexOf(oneOf.cases(), name, "record")).shape();
     }
 
-    private static <T> T parse(String text, Reading<T> reading) {
+    private static <T> T parse(String text, boolean row, Reading<T> reading) {
         try (JsonParser json = JSON.createParser(text)) {
             JsonToTuple converter = new JsonToTuple(json);
             try {
                 json.nextToken();
                 T result = reading.from(converter);
                 if (json.nextToken() != null) {
-                    throw new CodecException("more JSON follows; put each row on a line of its own");
+                    throw new CodecException(
+                            "more JSON follows; " + (row ? "put each row on a line of its own" : "send one object"));
                 }
                 return result;
             } catch (JsonProcessingException e) {
-                throw converter.malformed(text);
+                throw converter.malformed(text, row);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -98,14 +104,15 @@ final class JsonToTuple {
     }
 
     /** Jackson's own messages name its classes and settings. */
-    private CodecException malformed(String text) {
+    private CodecException malformed(String text, boolean row) {
         int at =
                 (int) Math.min(text.length(), Math.max(0, json.currentLocation().getCharOffset()));
         String near = CodecException.quote(text.substring(Math.max(0, at - 20), Math.min(text.length(), at + 10)));
         return new CodecException(
                 at == text.length()
-                        ? "the JSON is incomplete or invalid at its end, near " + near + "; a row must be on one line"
-                        : "the JSON is invalid at about column " + at + ", near " + near);
+                        ? "the JSON is incomplete or invalid at its end, near " + near
+                                + (row ? "; a row must be on one line" : "")
+                        : "the JSON is invalid at about " + (row ? "column " : "character ") + at + ", near " + near);
     }
 
     private List<Bytes> fields(Shape.RecordOf record) throws IOException {

@@ -11,27 +11,60 @@ import io.quorate.wal.log.Bytes;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
 import java.util.Optional;
 
 /** Writes an encoded row as one line of JSON, which {@link JsonToTuple} reads back without loss. */
 final class TupleToJson {
     private static final JsonFactory JSON = new JsonFactory();
 
-    private final JsonGenerator json;
+    /** Who reads the JSON. */
+    enum Form {
+        ROW,
+        /** Writes a {@code long} as a string, and a time with an offset as RFC 3339 demands. */
+        CALL,
+        /** Also skips unknown trailing fields. */
+        LENIENT_CALL
+    }
 
-    private TupleToJson(JsonGenerator json) {
+    private final JsonGenerator json;
+    private final Form form;
+
+    private TupleToJson(JsonGenerator json, Form form) {
         this.json = json;
+        this.form = form;
     }
 
     /** @throws CodecException if the row does not have the shape */
     static String row(Shape.RecordOf shape, Bytes row) {
+        return whole(shape, row, Form.ROW);
+    }
+
+    /** Writes a value that is a whole tuple, in which a record has no nested one. */
+    static String whole(Shape shape, Bytes tuple, Form form) {
         StringWriter text = new StringWriter();
         try (JsonGenerator json = JSON.createGenerator(text)) {
-            new TupleToJson(json).fields(shape, new TupleReader(row));
+            new TupleToJson(json, form).flat(shape, new TupleReader(tuple));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
         return text.toString();
+    }
+
+    private void flat(Shape shape, TupleReader in) throws IOException {
+        if (shape instanceof Shape.RecordOf record) {
+            fields(record, in);
+        } else if (shape instanceof Shape.OneOf oneOf) {
+            String name = in.string();
+            json.writeStartObject();
+            json.writeFieldName(name);
+            fields(JsonToTuple.caseOf(oneOf, name), in);
+            json.writeEndObject();
+        } else {
+            value(shape, in);
+            in.end();
+        }
     }
 
     /** Reads to the end of the current tuple, and leaves it. */
@@ -46,6 +79,9 @@ final class TupleToJson {
             }
         }
         json.writeEndObject();
+        while (form == Form.LENIENT_CALL && in.hasNext()) {
+            in.skip();
+        }
         in.end();
     }
 
@@ -77,16 +113,9 @@ final class TupleToJson {
             array(set.element(), in);
         } else if (shape instanceof Shape.MapOf map) {
             entries(map, in);
-        } else if (shape instanceof Shape.RecordOf record) {
+        } else if (shape instanceof Shape.RecordOf || shape instanceof Shape.OneOf) {
             in.begin();
-            fields(record, in);
-        } else if (shape instanceof Shape.OneOf oneOf) {
-            in.begin();
-            String name = in.string();
-            json.writeStartObject();
-            json.writeFieldName(name);
-            fields(JsonToTuple.caseOf(oneOf, name), in);
-            json.writeEndObject();
+            flat(shape, in);
         } else {
             throw new AssertionError("unhandled: " + shape);
         }
@@ -96,13 +125,16 @@ final class TupleToJson {
     private void scalar(Scalar scalar, String text) throws IOException {
         boolean literal =
                 switch (scalar) {
-                    case BOOLEAN, BYTE, SHORT, INT, LONG, YEAR, VOID -> true;
+                    case BOOLEAN, BYTE, SHORT, INT, YEAR, VOID -> true;
+                    case LONG -> form == Form.ROW;
                     case DOUBLE, FLOAT -> ScalarText.isFinite(text);
                     case STRING, BYTES, UUID, INSTANT, DURATION, DECIMAL, BIG_INTEGER -> false;
                     case DATE, TIME, DATE_TIME, OFFSET_DATE_TIME, CHAR, YEAR_MONTH, PERIOD, URI, LOCALE -> false;
                 };
         if (literal) {
             json.writeRawValue(text);
+        } else if (scalar == Scalar.OFFSET_DATE_TIME && form != Form.ROW) {
+            json.writeString(DateTimeFormatter.ISO_OFFSET_DATE_TIME.format(OffsetDateTime.parse(text)));
         } else {
             json.writeString(text);
         }

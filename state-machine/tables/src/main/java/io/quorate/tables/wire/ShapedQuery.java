@@ -23,6 +23,11 @@ public record ShapedQuery(Bytes shapes, Bytes query) {
         return new Shape.RecordOf(List.of(new Shape.Field("request", request), new Shape.Field("result", result)));
     }
 
+    /** Returns the result's part of {@link #shapesOf}. */
+    public static Shape resultIn(Shape shapes) {
+        return ((Shape.RecordOf) shapes).fields().get(1).shape();
+    }
+
     public Bytes encode() {
         return new TupleWriter().raw(START).bytes(shapes).raw(query).toBytes();
     }

@@ -1,0 +1,171 @@
+package io.quorate.tables;
+
+import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.Shape;
+import io.quorate.tables.rows.CallJson;
+import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.CallQuery.Answers;
+import io.quorate.tables.wire.CallQuery.Kind;
+import io.quorate.tables.wire.CallQuery.Operation;
+import io.quorate.tables.wire.CallQuery.Preparation;
+import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.ShapedQuery;
+import io.quorate.wal.log.Bytes;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Answers a {@link CallQuery}. It does what a {@link TableClient} of this build would do, so a request has the same bytes and routing keys
+ * however its JSON was spelled, and an idempotency key finds its repeat.
+ */
+final class CallQueries {
+    /** No client may send a request of another kind. */
+    private static final Map<Handler.Kind, Kind> CALLABLE = Map.of(
+            Handler.Kind.COMMAND, Kind.COMMAND, Handler.Kind.QUERY, Kind.QUERY, Handler.Kind.QUERY_ALL, Kind.QUERY_ALL);
+
+    private CallQueries() {}
+
+    /** @param layout that of the shard's version */
+    static Bytes answer(Schema schema, Layout layout, Bytes query) {
+        CallQuery.Question question = CallQuery.decode(query).question();
+        if (question instanceof CallQuery.Prepare prepare) {
+            return Answers.PREPARATION.encode(prepare(schema, prepare));
+        } else if (question instanceof CallQuery.Merge merge) {
+            return merge(schema.forClients().query(merge.name()), merge);
+        } else if (question instanceof CallQuery.Describe) {
+            return Answers.SERVICE.encode(new CallQuery.Service(
+                    schema.name(),
+                    layout.version(),
+                    operations(schema, layout),
+                    layout.catalog().tables()));
+        }
+        throw new AssertionError("unhandled: " + question);
+    }
+
+    private static Preparation prepare(Schema schema, CallQuery.Prepare call) {
+        Optional<Handler<?, ?>> found = find(schema.newest(), call.name());
+        if (found.isEmpty()) {
+            return new CallQuery.Unknown(schema.name() + " has no request " + CodecException.quote(call.name())
+                    + ", but only "
+                    + operations(schema, schema.newest()).stream()
+                            .map(Operation::name)
+                            .toList()
+                    + "; a new request needs its build on all replicas");
+        }
+        Handler<?, ?> handler = found.get();
+        Kind kind = CALLABLE.get(handler.kind());
+        if (kind == null) {
+            return new CallQuery.Unknown("only the application itself may send " + handler.name());
+        }
+        try {
+            Request<?> request = (Request<?>) handler.requests().decode(fields(schema, call));
+            Bytes bytes = schema.encode(request);
+            Catalog.CommandInfo shapes = handler.info();
+            return new CallQuery.Prepared(
+                    kind,
+                    bytes,
+                    ShapedQuery.shapesOf(shapes.request(), shapes.result()).encode(),
+                    kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(Handler.routingKeyOf(bytes), request),
+                    schema.version());
+        } catch (IllegalArgumentException | Refusal e) {
+            return invalid(handler.name(), e);
+        }
+    }
+
+    /** Takes the JSON of any version, so that a field which a later one adds breaks no caller. A failure is that of the newest. */
+    private static Bytes fields(Schema schema, CallQuery.Prepare call) {
+        List<Shape> shapes = IntStream.iterate(schema.version(), version -> version >= 1, version -> version - 1)
+                .mapToObj(version -> find(schema.layout(version), call.name()))
+                .flatMap(Optional::stream)
+                .map(handler -> handler.info().request())
+                .distinct()
+                .toList();
+        Optional<CodecException> failure = Optional.empty();
+        for (Shape shape : shapes) {
+            try {
+                return CallJson.request(shape, call.json());
+            } catch (CodecException e) {
+                failure = failure.or(() -> Optional.of(e));
+            }
+        }
+        throw failure.orElseThrow();
+    }
+
+    /** This text is never logged, so it may quote any exception of a constructor. */
+    private static Preparation invalid(String name, RuntimeException failure) {
+        Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+        String reason = String.valueOf(failure.getMessage());
+        String detail =
+                cause.getMessage() == null || reason.contains(cause.getMessage()) ? "" : ": " + cause.getMessage();
+        return new CallQuery.Invalid(
+                "bad request " + name + ": " + reason + detail,
+                cause instanceof Refusal refusal ? refusal.code() : Optional.empty());
+    }
+
+    private static <R> Bytes merge(Handler<?, R> handler, CallQuery.Merge merge) {
+        if (handler.kind() != Handler.Kind.QUERY_ALL || merge.results().isEmpty()) {
+            throw new CodecException("there is nothing to merge for " + handler.name());
+        }
+        try {
+            Optional<Refusal> mismatch = handler.mismatch(merge.shapes());
+            if (mismatch.isPresent()) {
+                throw mismatch.get();
+            }
+            R merged = handler.results().decode(merge.results().get(0));
+            for (Bytes result : merge.results().subList(1, merge.results().size())) {
+                merged = handler.merge(merged, handler.results().decode(result));
+            }
+            return QueryAnswers.of(handler.results().encode(merged));
+        } catch (Refusal refusal) {
+            return QueryAnswers.of(refusal, true);
+        }
+    }
+
+    private static List<Operation> operations(Schema schema, Layout layout) {
+        return names(schema)
+                .distinct()
+                .sorted()
+                .flatMap(name -> find(layout, name).stream())
+                .filter(handler -> CALLABLE.containsKey(handler.kind()))
+                .map(handler -> new Operation(
+                        handler.name(),
+                        CALLABLE.get(handler.kind()),
+                        handler.info().request(),
+                        handler.info().result()))
+                .toList();
+    }
+
+    /** The catalog names only the commands. The queries are permitted by the same sealed interface. */
+    private static Stream<String> names(Schema schema) {
+        return schema.newest().catalog().commands().stream()
+                .limit(1)
+                .flatMap(command ->
+                        sealedAbove(schema.newest().command(command.name()).type()))
+                .flatMap(CallQueries::permitted)
+                .map(Class::getSimpleName);
+    }
+
+    private static Stream<Class<?>> sealedAbove(Class<?> type) {
+        return Arrays.stream(type.getInterfaces())
+                .filter(Class::isSealed)
+                .flatMap(parent -> Stream.concat(Stream.of(parent), sealedAbove(parent)));
+    }
+
+    private static Stream<Class<?>> permitted(Class<?> type) {
+        return type.isSealed()
+                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(CallQueries::permitted)
+                : Stream.of(type);
+    }
+
+    private static Optional<Handler<?, ?>> find(Layout layout, String name) {
+        try {
+            return layout.findCommand(name).or(() -> Optional.of(layout.query(name)));
+        } catch (CodecException unknown) {
+            return Optional.empty();
+        }
+    }
+}

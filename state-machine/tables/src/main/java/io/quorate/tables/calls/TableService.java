@@ -1,0 +1,146 @@
+package io.quorate.tables.calls;
+
+import io.quorate.statemachine.client.ReadPreference;
+import io.quorate.statemachine.client.ShardClient;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.tables.calls.CallException.Reason;
+import io.quorate.tables.codec.Codec;
+import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.wire.CallQuery;
+import io.quorate.tables.wire.CallQuery.Answers;
+import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.RefusalText;
+import io.quorate.tables.wire.Reserved;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadConsistency;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * The application of a shard or a route, as one of its replicas describes it. Any replica will do, so this needs no leader. It never blocks,
+ * and its futures fail with a {@link CallException}, or as {@link ShardClient#query} does.
+ */
+public final class TableService {
+    private static final long FIRST_WAIT_MILLIS = 250;
+    private static final Codec<Reserved.Description> DESCRIPTIONS =
+            Codecs.NEWEST.lenient().of(Reserved.Description.class);
+
+    private final List<Supplier<CompletableFuture<ShardClient>>> shards;
+
+    /** @param shards at least one. The next is asked as well if one fails or is slow, so a dead shard stops no call to the others */
+    public TableService(List<Supplier<CompletableFuture<ShardClient>>> shards) {
+        this.shards = List.copyOf(shards);
+    }
+
+    public static TableService of(List<ShardClient> shards) {
+        return new TableService(shards.stream()
+                .<Supplier<CompletableFuture<ShardClient>>>map(shard -> () -> CompletableFuture.completedFuture(shard))
+                .toList());
+    }
+
+    /**
+     * Checks and encodes a request, and sends it nowhere yet.
+     *
+     * @param preference that of the request itself, so that a stalled replica which the request does not need cannot delay it
+     */
+    public CompletableFuture<JsonCall> prepare(String name, Bytes json, ReadPreference preference) {
+        ReadPreference from = preference == ReadPreference.PRIMARY ? ReadPreference.PRIMARY_PREFERRED : preference;
+        long startNanos = System.nanoTime();
+        Bytes query = new CallQuery(new CallQuery.Prepare(name, json)).encode();
+
+        record Answer(ShardClient shard, CallQuery.Preparation preparation) {}
+
+        return first(0, shard -> ask(shard, query, Answers.PREPARATION, from)
+                        .thenApply(preparation -> new Answer(shard, preparation)))
+                .thenApply(answer -> new JsonCall(name, prepared(answer.preparation()), answer.shard(), startNanos));
+    }
+
+    /** Returns the requests at the version of one of the shards. */
+    public CompletableFuture<CallQuery.Service> describe() {
+        Bytes query = new CallQuery(new CallQuery.Describe()).encode();
+        return first(0, shard -> ask(shard, query, Answers.SERVICE, ReadPreference.PRIMARY_PREFERRED));
+    }
+
+    private static CallQuery.Prepared prepared(CallQuery.Preparation preparation) {
+        if (preparation instanceof CallQuery.Unknown unknown) {
+            throw new CallException(Reason.UNKNOWN_REQUEST, unknown.reason());
+        } else if (preparation instanceof CallQuery.Invalid invalid) {
+            throw new CallException(Reason.BAD_REQUEST, new RefusalText(invalid.reason(), invalid.code()));
+        }
+        return (CallQuery.Prepared) preparation;
+    }
+
+    /** Returns the first answer of the shards from this one on or, if all fail, this one's failure. */
+    private <T> CompletableFuture<T> first(int index, Function<ShardClient, CompletableFuture<T>> ask) {
+        CompletableFuture<T> own = CompletableFuture.completedFuture(shards.get(index))
+                .thenCompose(Supplier::get)
+                .thenCompose(ask);
+        if (index + 1 == shards.size()) {
+            return own;
+        }
+        // The wait doubles, so that an overloaded cluster gets few further queries.
+        return own.handle((answer, failure) -> failure == null)
+                .completeOnTimeout(false, FIRST_WAIT_MILLIS << Math.min(index, 4), TimeUnit.MILLISECONDS)
+                .thenCompose(answered -> answered ? own : either(own, first(index + 1, ask)));
+    }
+
+    private static <T> CompletableFuture<T> either(CompletableFuture<T> own, CompletableFuture<T> later) {
+        return own.exceptionallyCompose(failure -> later.exceptionallyCompose(also -> own))
+                .applyToEither(later.exceptionallyCompose(failure -> own), Function.identity());
+    }
+
+    private static <T> CompletableFuture<T> ask(
+            ShardClient shard, Bytes query, Codec<T> answers, ReadPreference preference) {
+        return ifRejected(
+                shard.query(query, ReadConsistency.EVENTUAL, preference)
+                        .thenApply(answer -> answers.decode(answer.value())),
+                rejection -> explain(shard, rejection));
+    }
+
+    /** Only a table application has a catalog, and only one of 0.7 has that and rejects a {@link CallQuery}. */
+    private static <T> CompletableFuture<T> explain(ShardClient shard, IllegalArgumentException rejection) {
+        return ifRejected(
+                catalog(shard).thenApply(catalog -> {
+                    throw new CallException(
+                            Reason.OLD_RELEASE,
+                            "a replica of shard " + shard.id() + " takes no calls as JSON; upgrade all its nodes to"
+                                    + " Quorate 0.8, and use a TableClient until then (it answered: "
+                                    + rejection.getMessage() + ")");
+                }),
+                none -> CompletableFuture.failedFuture(new CallException(
+                        Reason.NO_TABLES,
+                        "the application of shard " + shard.id()
+                                + " is no TableApplication, so its requests have no JSON form")));
+    }
+
+    static CompletableFuture<Catalog> catalog(ShardClient shard) {
+        return shard.query(new Reserved.Describe().encode(), ReadConsistency.EVENTUAL, ReadPreference.PRIMARY_PREFERRED)
+                .thenApply(QueryResult::value)
+                .thenApply(answer -> DESCRIPTIONS.decode(answer).catalog());
+    }
+
+    /** Continues a query that the application has rejected or failed at. */
+    static <T> CompletableFuture<T> ifRejected(
+            CompletableFuture<T> answer, Function<IllegalArgumentException, CompletableFuture<T>> instead) {
+        return answer.exceptionallyCompose(failure -> cause(failure) instanceof IllegalArgumentException rejection
+                ? instead.apply(rejection)
+                : CompletableFuture.failedFuture(failure));
+    }
+
+    /** Waits for one of this package's futures, and throws its own exception. */
+    public static <T> T await(CompletableFuture<T> answer) {
+        try {
+            return answer.join();
+        } catch (CompletionException e) {
+            throw cause(e) instanceof RuntimeException cause ? cause : e;
+        }
+    }
+
+    private static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException ? failure.getCause() : failure;
+    }
+}

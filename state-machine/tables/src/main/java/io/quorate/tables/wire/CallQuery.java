@@ -1,0 +1,89 @@
+package io.quorate.tables.wire;
+
+import io.quorate.tables.codec.Codec;
+import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.log.Bytes;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A query that has a replica run the application's code for a caller that lacks it. The answers come from the replica's build, and nothing of
+ * them is stored. It has the form of a {@link Reserved} request, which a node of 0.7 rejects as malformed.
+ */
+public record CallQuery(Question question) {
+    /** The first bytes of each. */
+    public static final Bytes START =
+            new TupleWriter().raw(Reserved.MARK).string("CallQuery").toBytes();
+
+    private static final Codec<Question> CODEC = Codecs.NEWEST.of(Question.class);
+
+    /** What is asked. */
+    public sealed interface Question {}
+
+    /** Asks for a request as a Java client would send it, and is answered with a {@link Preparation}. */
+    public record Prepare(String name, Bytes json) implements Question {}
+
+    /**
+     * Asks to join the results of a query on all shards, and is answered as that query is.
+     *
+     * @param shapes those of {@link Prepared}
+     */
+    public record Merge(String name, Bytes shapes, List<Bytes> results) implements Question {}
+
+    /** Is answered with a {@link Service}. */
+    public record Describe() implements Question {}
+
+    /** Where a request goes. */
+    public enum Kind {
+        COMMAND,
+        QUERY,
+        QUERY_ALL
+    }
+
+    /** The answer to {@link Prepare}. */
+    public sealed interface Preparation {}
+
+    /**
+     * A request that has passed its constructors.
+     *
+     * @param shapes the encoded {@link ShapedQuery#shapesOf}
+     * @param routingKeys none for a query on all shards
+     * @param version the newest that the build knows
+     */
+    public record Prepared(Kind kind, Bytes request, Bytes shapes, List<Bytes> routingKeys, int version)
+            implements Preparation {}
+
+    /** The build has no such request, or no client may send it. */
+    public record Unknown(String reason) implements Preparation {}
+
+    /** @param code that of a constructor's refusal */
+    public record Invalid(String reason, Optional<String> code) implements Preparation {}
+
+    /** The requests that clients may send at the shard's version, by name. */
+    public record Service(String name, int version, List<Operation> operations, List<Catalog.TableInfo> tables) {}
+
+    /** One request. */
+    public record Operation(String name, Kind kind, Shape request, Shape result) {}
+
+    /** The codecs of the answers. They skip the fields of later releases. */
+    public static final class Answers {
+        public static final Codec<Preparation> PREPARATION =
+                Codecs.NEWEST.lenient().of(Preparation.class);
+        public static final Codec<Service> SERVICE = Codecs.NEWEST.lenient().of(Service.class);
+
+        private Answers() {}
+    }
+
+    public Bytes encode() {
+        TupleWriter out = new TupleWriter().raw(START);
+        CODEC.write(out, question);
+        return out.toBytes();
+    }
+
+    /** @throws IllegalArgumentException if the bytes after {@link #START} are malformed */
+    public static CallQuery decode(Bytes query) {
+        return new CallQuery(CODEC.decode(query.slice(START.length(), query.length() - START.length())));
+    }
+}
