@@ -8,6 +8,7 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved;
@@ -240,7 +241,9 @@ public class TableApplication implements Application, Inspectable, MessageSender
         Optional<Layout> stored = StoredCatalog.read(schema, view);
         // A shard without a catalog is empty. It is at version 1, or will store its catalog in a moment.
         Layout layout = stored.orElseGet(() -> schema.layout(schema.oldestVersion()));
-        if (query.startsWith(Messages.START)) {
+        if (query.startsWith(CallQuery.START)) {
+            return CallQueries.answer(schema, layout, query);
+        } else if (query.startsWith(Messages.START)) {
             return MessageRequests.query(layout, Messages.decode(query).orElseThrow(), view);
         } else if (query.startsWith(Reserved.MARK)) {
             try {
