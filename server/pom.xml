@@ -19,6 +19,7 @@
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-state-machine</artifactId></dependency>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-failover</artifactId></dependency>
+    <dependency><groupId>io.quorate</groupId><artifactId>quorate-tables</artifactId></dependency>
     <dependency><groupId>org.eclipse.jetty</groupId><artifactId>jetty-server</artifactId><version>${jetty.version}</version></dependency>
     <dependency><groupId>com.fasterxml.jackson.core</groupId><artifactId>jackson-databind</artifactId></dependency>
     <dependency><groupId>io.prometheus</groupId><artifactId>simpleclient</artifactId></dependency>

@@ -144,7 +144,7 @@ class ArchitectureTest {
             .whereLayer("failover")
             .mayOnlyBeAccessedByLayers("server", "cli")
             .whereLayer("tables")
-            .mayOnlyBeAccessedByLayers("cli")
+            .mayOnlyBeAccessedByLayers("server", "cli")
             .whereLayer("state-machine")
             .mayOnlyBeAccessedByLayers("tables", "failover", "server", "cli", "tests")
             .whereLayer("wal")

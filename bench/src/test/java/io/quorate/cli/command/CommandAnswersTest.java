@@ -156,6 +156,7 @@ class CommandAnswersTest {
                 "app append events x",
                 "app query events x",
                 "tables list events",
+                "tables call events Request",
                 "tables get events t k",
                 "tables scan events t",
                 "tables export events t --save " + directory.resolve("rows"),

@@ -55,7 +55,7 @@ class TutorialTest {
             terminal.type(PAGE.blocks(TEST, "sh").get(0)); // This terminal's mvn builds the jar, but runs no tests.
             follow(terminal, "## 4. Run three nodes");
             follow(terminal, "## 5. Kill the leader");
-            follow(terminal, "## 6. Look at the rows");
+            follow(terminal, "## 6. Call it without Java");
             for (String file : List.of(LOCKS, CLIENT)) {
                 Files.writeString(directory.resolve(file), Files.readString(EXAMPLE.resolve(file)));
             }

@@ -9,16 +9,13 @@ import io.quorate.cli.process.ProcessCluster;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.topology.Consensus;
 import io.quorate.topology.ShardId;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
-import java.net.URL;
 import java.net.URLClassLoader;
 import java.net.http.HttpClient;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,17 +35,15 @@ import java.util.function.BiFunction;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A client from openapi-generator, and watchers, on three node processes. The release profile puts the generator into the build directory. */
+/** A client from openapi-generator, and watchers, on three node processes. */
 @Tag("release")
 class GeneratedClientTest {
-    private static final Path TOOLS = Path.of("target/openapi").toAbsolutePath();
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
     private static final ShardId ORDERS = new ShardId("orders");
     private static final List<ApiCaller> CALLERS = new ArrayList<>();
@@ -92,54 +87,13 @@ class GeneratedClientTest {
         admin.close();
     }
 
-    private static URLClassLoader generateClient() throws Exception {
-        Path out = Files.createDirectory(directory.resolve("client"));
-        Files.writeString(
-                out.resolve("api.json"), CALLERS.get(0).get("openapi.json").text());
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-jar",
-                TOOLS.resolve("openapi-generator-cli.jar").toString()));
-        command.addAll(List.of(
-                "generate -i api.json -g java --library apache-httpclient -p openApiNullable=false,useJakartaEe=true"
-                        .split(" ")));
-        Path log = out.resolve("generator.log");
-        int status = new ProcessBuilder(command)
-                .directory(out.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start()
-                .waitFor();
-        assertThat(status).as("%s", Files.readString(log)).isZero();
-
-        Path dates = TOOLS.resolve("jackson-datatype-jsr310.jar");
-        String classPath = String.join(
-                File.pathSeparator,
-                System.getProperty("java.class.path"),
-                dates.toString(),
-                TOOLS.resolve("jakarta.annotation-api.jar").toString());
-        String[] options = {
-            "-proc:none",
-            "-cp",
-            classPath,
-            "-sourcepath",
-            out + "/src/main/java",
-            "-d",
-            out.toString(),
-            "src/test/programs/openapi/Writer.java"
-        };
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, options))
-                .isZero();
-        return new URLClassLoader(
-                new URL[] {out.toUri().toURL(), dates.toUri().toURL()}, GeneratedClientTest.class.getClassLoader());
-    }
-
     @Test
     @SuppressWarnings("unchecked")
     void writesSurviveThreeLeaderKillsAndAWatcherSeesEachOnce() throws Exception {
         ExecutorService threads = Executors.newCachedThreadPool();
-        try (URLClassLoader client = generateClient()) {
+        try (URLClassLoader client = new OpenApiGenerator(
+                        directory, CALLERS.get(0).get("openapi.json").text())
+                .compile("Writer")) {
             writer = (BiFunction<String, Integer, Optional<Long>>)
                     client.loadClass("Writer").getConstructor(Path.class).newInstance(directory);
             String start;

@@ -95,6 +95,9 @@ class HttpAccessTest {
             reader GET /api/v1/planner/plan
             reader GET /api/v1/planner/history
             reader POST /api/v1/shards/{shard}/query
+            reader POST /api/v1/shards/{shard}/queries/{request}
+            reader GET /api/v1/shards/{shard}/openapi.json
+            writer POST /api/v1/shards/{shard}/commands/{request}
             reader GET /api/v1/shards/{shard}/items
             reader GET /api/v1/shards/{shard}/items/{key}
             writer POST /api/v1/shards/{shard}/items/{key}
@@ -121,7 +124,7 @@ class HttpAccessTest {
             operator DELETE /api/v1/planner/spares/{node}
             """;
     private static final Pattern ROUTABLE =
-            Pattern.compile(".*\\{shard}/(keys|items|changes|query|entries|transactions).*");
+            Pattern.compile(".*\\{shard}/(keys|items|changes|query|entries|transactions|commands|queries|openapi).*");
     private static final Logger AUDIT = (Logger) LoggerFactory.getLogger("io.quorate.audit");
     private static final ListAppender<ILoggingEvent> AUDITED = new ListAppender<>();
     private static final AccessToken TOKEN = AccessToken.generate();

@@ -93,8 +93,8 @@ class HttpApiTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        nodes = new LocalCluster(directory, NodeStarter.servers(node -> QuorateServer.builder(
-                                node.applications(ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new))))
+        nodes = new LocalCluster(directory, NodeStarter.servers(node -> QuorateServer.builder(node.applications(
+                                ApplicationCatalog.of(List.of(HeldKv::new, LogApplication::new, Wallets::new))))
                         .failover()
                         .backups(BackupSettings.directories(List.of(directory.resolve("backups"))))))
                 .withHttp()
@@ -215,6 +215,17 @@ class HttpApiTest {
     @Test
     void everyEngineServesItsKindsOfData() {
         new DataRouteChecks(api).run();
+    }
+
+    @Test
+    void aTableApplicationIsCalledAndDescribed() {
+        api.post("shards", "{'name':'bank','application':'wallets'," + ON_THREE + "}")
+                .expect(201);
+        api.post("shards/bank/commands/Deposit?concern=all", "{'owner':'ann','cents':5}")
+                .expect(200, "\"missing\":[]");
+        api.post("shards/bank/queries/Total", "{}").expect(200, "\"5\"");
+        api.get("shards/bank/openapi.json").expect(200, "DepositRequest");
+        api.delete("shards/bank?confirm=true").expect(204);
     }
 
     @Test

@@ -72,8 +72,9 @@ class IdempotencyKeyRoutesTest {
                 .sorted();
     }
 
+    /** A command as JSON needs a table application, so {@link TableCallsTest} checks its key. */
     static Stream<String> honouring() {
-        return changing(true);
+        return changing(true).filter(route -> !route.endsWith("/commands/{request}"));
     }
 
     static Stream<String> refusing() {

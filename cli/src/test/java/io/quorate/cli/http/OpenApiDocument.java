@@ -100,6 +100,9 @@ final class OpenApiDocument {
 
     void validate(String where, JsonNode reference, JsonNode value) {
         JsonNode schema = resolve(reference);
+        if (!schema.has("type")) { // The result of an application may be anything.
+            return;
+        }
         String type = value.isIntegralNumber()
                 ? "integer"
                 : value.getNodeType().name().toLowerCase(Locale.ROOT);

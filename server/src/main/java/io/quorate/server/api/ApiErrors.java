@@ -4,6 +4,7 @@ import io.quorate.server.http.HttpProblem;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.tables.calls.CallException;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -11,6 +12,8 @@ import java.util.concurrent.CompletionException;
 
 /** Gives the cluster's errors their HTTP status. Status 503 invites a retry, so a change that may have happened never has it. */
 final class ApiErrors {
+    static final String UNKNOWN_REQUEST = "UNKNOWN_REQUEST";
+
     private ApiErrors() {}
 
     /** @param changed whether a step of the workflow changed something, or may have */
@@ -60,7 +63,24 @@ final class ApiErrors {
         if (cause instanceof ReadUnavailableException read) {
             return of(read);
         }
+        if (cause instanceof CallException call) {
+            return of(call);
+        }
         return cause instanceof RuntimeException unchecked ? unchecked : new CompletionException(cause);
+    }
+
+    /** A refusal's code is in lower case, so it is never taken for one of the API's own. */
+    private static HttpProblem of(CallException failure) {
+        String message = failure.getMessage();
+        return switch (failure.reason()) {
+            case BAD_REQUEST, QUERY_FAILED ->
+                new HttpProblem(400, failure.code().orElse("INVALID"), message);
+            case UNKNOWN_REQUEST -> new HttpProblem(404, UNKNOWN_REQUEST, message);
+            case REFUSED -> new HttpProblem(409, failure.code().orElse("REFUSED"), message);
+            case NO_TABLES -> new HttpProblem(409, "WRONG_APPLICATION", message);
+            case OLD_RELEASE -> new HttpProblem(501, "UNSUPPORTED", message);
+            case UNREADABLE_RESULT -> HttpProblem.indeterminate(500, "FAILED", message);
+        };
     }
 
     static HttpProblem of(KvWriteException failure) {

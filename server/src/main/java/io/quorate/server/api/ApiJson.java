@@ -78,10 +78,14 @@ final class ApiJson {
     }
 
     private static <T> T read(HttpCall call, Class<T> type, ObjectMapper mapper) {
+        requireJson(call);
+        return decode(call.body(), type, mapper);
+    }
+
+    static void requireJson(HttpCall call) {
         if (!call.header("Content-Type").orElse("").matches("(?i)application/json\\s*(;.*)?")) {
             throw new HttpProblem(415, "UNSUPPORTED_MEDIA_TYPE", "send the body with Content-Type: application/json");
         }
-        return decode(call.body(), type, mapper);
     }
 
     static <T> T decode(Bytes body, Class<T> type, ObjectMapper mapper) {

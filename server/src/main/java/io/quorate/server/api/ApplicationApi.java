@@ -7,11 +7,14 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.concurrent.Completions;
 import io.quorate.statemachine.kv.client.SessionToken;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.RejectReason;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 
 /** The routes that pass raw commands and queries to a shard's application, whichever it is. */
 final class ApplicationApi {
@@ -24,23 +27,44 @@ final class ApplicationApi {
         DataOptions.requireUnconditional(call);
         ShardClient client = shard.writer();
         return client.append(call.body(), DataOptions.concern(shard, call), client.defaultTimeout())
-                .thenApply(outcome -> reply(shard, outcome));
+                .thenApply(outcome -> {
+                    if (outcome instanceof AppendOutcome.Rejected rejected
+                            && rejected.reason() == RejectReason.INVALID) {
+                        throw malformed(shard, call, rejected.message(), "commands");
+                    }
+                    return reply(outcome, committed -> reply(shard, committed));
+                });
     }
 
-    private static HttpReply reply(ShardTarget shard, AppendOutcome outcome) {
+    /** A table application takes no JSON here, and says only that it needs a Java client. */
+    private static HttpProblem malformed(ShardTarget shard, HttpCall call, String message, String path) {
+        boolean json = call.body().startsWith(Bytes.utf8("{"))
+                && !ApplicationCatalog.builtIn()
+                        .names()
+                        .contains(shard.descriptor().application());
+        return HttpProblem.invalid(
+                json
+                        ? message + "; a table application takes JSON at /api/v1/shards/" + ApiInput.shard(call) + "/"
+                                + path + "/NAME"
+                        : message);
+    }
+
+    private static HttpReply reply(ShardTarget shard, AppendOutcome.Committed committed) {
+        Bytes result = committed.result().value();
+        if (committed.result().refused()) {
+            throw new HttpProblem(
+                            409, "REFUSED", ByteEncoding.strictUtf8(result).orElse("the application refused the entry"))
+                    .with("result", ByteEncoding.BASE64URL.encode(result));
+        }
+        HttpReply reply = result(shard, result, committed.revision());
+        return committed.missing().isEmpty()
+                ? reply
+                : reply.with("Quorate-Missing", String.join(",", committed.missing()));
+    }
+
+    static HttpReply reply(AppendOutcome outcome, Function<AppendOutcome.Committed, HttpReply> ifCommitted) {
         if (outcome instanceof AppendOutcome.Committed committed) {
-            Bytes result = committed.result().value();
-            if (committed.result().refused()) {
-                throw new HttpProblem(
-                                409,
-                                "REFUSED",
-                                ByteEncoding.strictUtf8(result).orElse("the application refused the entry"))
-                        .with("result", ByteEncoding.BASE64URL.encode(result));
-            }
-            HttpReply reply = result(shard, result, committed.revision());
-            return committed.missing().isEmpty()
-                    ? reply
-                    : reply.with("Quorate-Missing", String.join(",", committed.missing()));
+            return ifCommitted.apply(committed);
         }
         if (outcome instanceof AppendOutcome.LeaderDurable) {
             return HttpReply.empty(202);
@@ -66,7 +90,7 @@ final class ApplicationApi {
                 .query(call.body(), consistency, preference)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
                         Completions.cause(failure) instanceof IllegalArgumentException malformed
-                                ? HttpProblem.invalid(malformed.getMessage())
+                                ? malformed(shard, call, malformed.getMessage(), "queries")
                                 : failure))
                 .thenApply(answer -> result(shard, answer.value(), answer.revision()));
     }

@@ -121,6 +121,19 @@ public final class ClusterApi implements NodeModule {
                         read("POST", "shards/{shard}/query", ApplicationApi.QUERY_PARAMETERS, ApplicationApi::query),
                         byKey(ApplicationApi::query)),
                 routable(
+                        write(
+                                "POST",
+                                "shards/{shard}/commands/{request}",
+                                CallApi.COMMAND_PARAMETERS,
+                                CallApi::command),
+                        CallApi::commandOfRoute),
+                routable(
+                        read("POST", "shards/{shard}/queries/{request}", CallApi.QUERY_PARAMETERS, CallApi::query),
+                        CallApi::queryOfRoute),
+                routable(
+                        read("GET", "shards/{shard}/openapi.json", Set.of(), CallApi::describe),
+                        CallApi::describeRoute),
+                routable(
                         write("POST", "shards/{shard}/transactions", KeyApi.WRITE_PARAMETERS, TransactionApi::run),
                         TransactionApi::ofRoute),
                 routable(

@@ -176,6 +176,10 @@ final class ClusterGateway implements AutoCloseable {
         });
     }
 
+    boolean hosts(ShardId shard) {
+        return node.shards().find(shard).isPresent();
+    }
+
     RouteTable routes() {
         return routes;
     }

@@ -10,14 +10,20 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A request that names a route, with the version of that route by which it is tried. It is sent again only after a refusal that had no
@@ -100,18 +106,51 @@ record RoutedCall(ClusterGateway cluster, HttpCall call, AccessRole role, ShardI
             boolean eventual,
             BiFunction<ShardTarget, KvQuery.Range, CompletableFuture<RouteScan.Page<T>>> reader) {
         RouteScan.shardsOf(route, range).keySet().forEach(this::authorize);
-        // No shard would refuse a list that misses a range which was added to the route.
-        CompletableFuture<Route> confirmed =
-                eventual || RouteScan.gaps(route, range).isEmpty()
-                        ? CompletableFuture.completedFuture(route)
-                        : newest(cluster.routes().fresh(name));
-        return confirmed.thenCompose(current -> {
+        return confirmed(range, eventual)
+                .thenCompose(current -> scan.page(route, range, (id, part) -> reach(id)
+                        .thenCompose(shard -> reader.apply(shard, part))
+                        .thenApplyAsync(Function.identity(), call.executor())));
+    }
+
+    /** Returns the shards on which the caller has its role, for a question that any of them can answer. Those on this node come first. */
+    List<ShardId> anyShard() {
+        List<ShardId> allowed = new ArrayList<>(route.shards());
+        allowed.removeIf(shard -> !call.caller().has(role, shard));
+        if (allowed.isEmpty()) {
+            authorize(route.shards().get(0));
+        }
+        Collections.shuffle(allowed, ThreadLocalRandom.current());
+        Map<Boolean, List<ShardId>> hosted = allowed.stream().collect(Collectors.partitioningBy(cluster::hosts));
+        return Stream.concat(hosted.get(true).stream(), hosted.get(false).stream())
+                .toList();
+    }
+
+    /**
+     * Reads all shards. A shard that has lost a key refuses linearizable reads, so if all of them answer such a read, each key had exactly one
+     * owner among them.
+     */
+    <T> CompletableFuture<List<T>> readAll(Function<ShardTarget, CompletableFuture<T>> reader) {
+        route.shards().forEach(this::authorize);
+        return confirmed(KvQuery.prefix(Bytes.EMPTY), false).thenCompose(current -> {
+            List<CompletableFuture<T>> answers = route.shards().stream()
+                    .map(shard -> reach(shard).thenCompose(reader))
+                    .toList();
+            return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                    .thenApply(
+                            all -> answers.stream().map(CompletableFuture::join).toList());
+        });
+    }
+
+    /** No shard would refuse a read that misses a range which was added to the route, so a route with gaps is read again. */
+    private CompletableFuture<Route> confirmed(KvQuery.Range range, boolean eventual) {
+        if (eventual || RouteScan.gaps(route, range).isEmpty()) {
+            return CompletableFuture.completedFuture(route);
+        }
+        return newest(cluster.routes().fresh(name)).thenApply(current -> {
             if (current != route && !RouteScan.agree(route, current, range)) {
                 throw new HttpProblem(503, ROUTE_CHANGED, "route " + name + " has changed; repeat the request");
             }
-            return scan.page(route, range, (id, part) -> reach(id)
-                    .thenCompose(shard -> reader.apply(shard, part))
-                    .thenApplyAsync(Function.identity(), call.executor()));
+            return current;
         });
     }
 

@@ -21,6 +21,9 @@ enum RouteScope {
             SHARD + "/changes",
             SHARD + "/items",
             SHARD + "/items/{key...}",
+            SHARD + "/commands/{request}",
+            SHARD + "/queries/{request}",
+            SHARD + "/openapi.json",
             SHARD + "/entries",
             SHARD + "/query");
     private static final Map<String, RouteScope> OPERATOR_ROUTES = Map.of(

@@ -10,9 +10,14 @@ import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.command.support.Failures;
 import io.quorate.cli.command.support.OnOneShard;
 import io.quorate.cli.command.support.Outage;
+import io.quorate.cli.text.TerminalText;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.logapp.LogApplication;
 import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.statemachine.raft.ApplicationCatalog;
 import io.quorate.statemachine.subscribe.SameShard;
+import io.quorate.tables.calls.LoggedCommands;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
@@ -38,11 +43,11 @@ import picocli.CommandLine.Spec;
             "",
             "For a shard with the application 'log', it prints the stored entries: byte for byte to a pipe or a file,"
                     + " and with control characters escaped to a terminal. For other shards, it prints the commands in the"
-                    + " leader's log: decoded for 'kv', otherwise with non-text bytes as \\xNN. That log is deleted up to a"
+                    + " leader's log: decoded for 'kv', as JSON for a table application, otherwise with non-text bytes as \\xNN. That log is deleted up to a"
                     + " checkpoint, and the command names the first entry that remains.",
             "",
             "With --framed each is preceded by its length as 4 bytes, as 'log append --framed' takes it, and is never changed. With"
-                    + " --json, one object with the array 'entries' and 'next', the LSN to read on from.",
+                    + " --json, one object with the array 'entries' and 'next', the LSN to read on from. An entry of a table application also has 'command'.",
             "",
             "--follow prints new entries until it is interrupted, and reports failovers and restarts on standard"
                     + " error. With --json it prints one object per line. It fails once the shard is removed, even if another"
@@ -104,6 +109,11 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
     /** By the latest search. */
     private Optional<String> leader = Optional.empty();
 
+    /** Opened once an entry looks like a command of a table application. */
+    private Optional<QuorateClient> catalogClient = Optional.empty();
+
+    private LoggedCommands commands;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (framed && encoding != Encoding.TEXT) {
@@ -115,6 +125,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
             next = place.get().begin();
         }
         OutputStream out = new BufferedOutputStream(System.out, 1 << 16); // which others still need: never closed
+        commands = new LoggedCommands(() -> catalogSource(found));
         EntryPrinter printer = printer(found, out);
         printer.begin();
         try {
@@ -126,9 +137,21 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
                 return failure.code().status();
             }
             throw failure;
+        } finally {
+            catalogClient.ifPresent(QuorateClient::close);
         }
         printer.end(next, Optional.empty());
         return place.isPresent() && isOneObject() ? confirm(place.get()) : ExitCode.OK.status();
+    }
+
+    /** Each reading takes a new client, because the shard may have moved since the last. */
+    private Optional<ShardClient> catalogSource(ShardDescriptor found) {
+        if (ApplicationCatalog.builtIn().names().contains(found.application())) {
+            return Optional.empty();
+        }
+        catalogClient.ifPresent(QuorateClient::close);
+        catalogClient = Optional.of(cluster().client(found, patience()));
+        return catalogClient.map(client -> client.shard(shard()));
     }
 
     /** The object on standard output is whole: there is no room for an error there. */
@@ -150,16 +173,21 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
 
     private EntryPrinter printer(ShardDescriptor found, OutputStream out) {
         if (output().json()) {
-            return follow ? EntryPrinter.objects(output()) : EntryPrinter.oneObject(output(), shard());
+            return follow
+                    ? EntryPrinter.objects(output(), commands)
+                    : EntryPrinter.oneObject(output(), shard(), commands);
         }
         return framed ? EntryPrinter.frames(out) : EntryPrinter.lines(out, lsn, form(found.application()));
     }
 
     private EntryText.Form form(String application) {
         boolean escaped = output().isTerminal() && application.equals(LogApplication.NAME);
+        EntryText.Form plain = EntryText.of(application);
         return encoding != Encoding.TEXT || escaped
                 ? entry -> Bytes.utf8(encoding.field(entry))
-                : EntryText.of(application);
+                : entry -> commands.json(entry)
+                        .map(json -> Bytes.utf8(TerminalText.lines(json)))
+                        .orElseGet(() -> plain.of(entry));
     }
 
     private Duration patience() {
@@ -188,6 +216,7 @@ final class LogTailCommand extends OnOneShard implements Callable<Integer> {
                     }
                     continue;
                 }
+                commands.mayBeOutdated();
                 for (LogPage.Entry entry : page.get().entries()) {
                     printer.print(entry);
                 }

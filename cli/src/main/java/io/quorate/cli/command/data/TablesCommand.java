@@ -40,7 +40,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "tables",
         description = {
-            "Reads, exports and imports an application's tables as JSON.",
+            "Reads, exports and imports an application's tables, and calls its requests, as JSON.",
             "",
             "The application must be a TableApplication. Only the nodes need its jar."
         },
@@ -50,18 +50,20 @@ import picocli.CommandLine.Spec;
             TablesCommand.Get.class,
             TablesCommand.Scan.class,
             TablesCommand.Export.class,
-            TablesCommand.Import.class
+            TablesCommand.Import.class,
+            TablesCallCommand.class
         })
 public final class TablesCommand extends CommandGroup {
-    /** Opens the tables of a route or a shard. */
-    abstract static class OnTables extends OnCluster implements Callable<Integer> {
+    /** Finds a route or a shard. */
+    abstract static class OnService extends OnCluster implements Callable<Integer> {
         @Parameters(
                 index = "0",
                 paramLabel = "SHARD",
                 description = "Name of a route or, if there is no such route, of a shard.")
         private ShardId name;
 
-        abstract ExitCode run(Rows rows) throws IOException;
+        /** @param shard the named one, or the first of the route */
+        abstract ExitCode run(QuorateClient client, Optional<Router> route, ShardId shard) throws IOException;
 
         @Override
         public Integer call() throws IOException {
@@ -69,8 +71,7 @@ public final class TablesCommand extends CommandGroup {
                 Optional<Router> route = route(client);
                 ShardId shard = route.map(router -> router.shards().get(0)).orElse(name);
                 ShardKinds.requireCustom(cluster().find(output()::progress, shard));
-                return run(Rows.open(route.map(TableShards::of).orElseGet(() -> TableShards.of(client.shard(name)))))
-                        .status();
+                return run(client, route, shard).status();
             }
         }
 
@@ -83,6 +84,16 @@ public final class TablesCommand extends CommandGroup {
                 }
                 return Optional.empty();
             }
+        }
+    }
+
+    /** Opens the tables of a route or a shard. */
+    abstract static class OnTables extends OnService {
+        abstract ExitCode run(Rows rows) throws IOException;
+
+        @Override
+        ExitCode run(QuorateClient client, Optional<Router> route, ShardId shard) throws IOException {
+            return run(Rows.open(route.map(TableShards::of).orElseGet(() -> TableShards.of(client.shard(shard)))));
         }
 
         LongConsumer progress(String verb) {

@@ -1,7 +1,9 @@
 package io.quorate.cli.command.support;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import io.quorate.statemachine.logapp.LogPage;
+import io.quorate.tables.calls.LoggedCommands;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import java.io.DataOutputStream;
@@ -33,7 +35,7 @@ public interface EntryPrinter {
     }
 
     /** One JSON object: {@code shard}, {@code entries}, {@code next}, and {@code error} if it came to that. */
-    static EntryPrinter oneObject(Output output, ShardId shard) {
+    static EntryPrinter oneObject(Output output, ShardId shard, LoggedCommands commands) {
         return new EntryPrinter() {
             private String separator = "";
 
@@ -44,7 +46,7 @@ public interface EntryPrinter {
 
             @Override
             public void print(LogPage.Entry entry) {
-                output.line(separator + Output.toJson(json(entry)));
+                output.line(separator + Output.toJson(json(entry, commands)));
                 separator = ",";
             }
 
@@ -58,14 +60,15 @@ public interface EntryPrinter {
     }
 
     /** A JSON object a line: of entries without an end. */
-    static EntryPrinter objects(Output output) {
-        return entry -> output.line(Output.toJson(json(entry)));
+    static EntryPrinter objects(Output output, LoggedCommands commands) {
+        return entry -> output.line(Output.toJson(json(entry, commands)));
     }
 
-    private static Map<String, Object> json(LogPage.Entry entry) {
+    private static Map<String, Object> json(LogPage.Entry entry, LoggedCommands commands) {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("lsn", entry.lsn().value());
         JsonText.put(json, "entry", entry.data());
+        commands.json(entry.data()).ifPresent(command -> json.put("command", new RawValue(command)));
         return json;
     }
 

@@ -9,7 +9,9 @@ import io.quorate.statemachine.identity.DataDirectoryException;
 import io.quorate.statemachine.kv.client.KvWriteException;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.store.StateStoreException;
+import io.quorate.tables.calls.CallException;
 import io.quorate.tables.rows.RowsException;
+import io.quorate.tables.wire.RefusalText;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
@@ -69,6 +71,17 @@ public final class Failures {
                         case FAILED -> ExitCode.FAILED;
                     };
             return Optional.of(new CommandFailure(code, rows.getMessage(), failure));
+        }
+        if (failure instanceof CallException call) {
+            ExitCode code =
+                    switch (call.reason()) {
+                        case UNKNOWN_REQUEST -> ExitCode.NOT_FOUND;
+                        case BAD_REQUEST, NO_TABLES -> ExitCode.USAGE;
+                        case REFUSED, QUERY_FAILED, OLD_RELEASE -> ExitCode.REFUSED;
+                        case UNREADABLE_RESULT -> ExitCode.PARTLY;
+                    };
+            return Optional.of(
+                    new CommandFailure(code, new RefusalText(call.getMessage(), call.code()).encode(), failure));
         }
         if (failure instanceof InvalidPathException path) {
             String message =

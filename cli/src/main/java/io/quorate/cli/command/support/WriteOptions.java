@@ -27,6 +27,11 @@ public final class WriteOptions {
                             + " Default: majority; one on a gossip shard")
     private WriteConcern concern;
 
+    /** Returns the concern for a Raft or Paxos shard. */
+    public WriteConcern concern() {
+        return concern == null ? WriteConcern.MAJORITY : concern;
+    }
+
     public KvClient apply(KvClient client) {
         return concern == null ? client : client.withConcern(concern);
     }

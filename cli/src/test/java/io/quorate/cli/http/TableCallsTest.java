@@ -1,0 +1,179 @@
+package io.quorate.cli.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.quorate.cli.command.support.ExitCode;
+import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.node.ClusterAdmin;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A table application's requests over HTTP and from the command line, on embedded nodes. The calls go to n2, which lacks the application. */
+@Tag("integration")
+class TableCallsTest {
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+    @TempDir
+    private static Path directory;
+
+    private static LocalCluster nodes;
+    private static ApiCaller api;
+
+    @BeforeAll
+    static void start() throws IOException {
+        AtomicBoolean first = new AtomicBoolean(true);
+        nodes = LocalCluster.servers(directory, node -> {
+                    if (first.getAndSet(false)) {
+                        node.application(Wallets::new);
+                    }
+                })
+                .withHttp()
+                .init(1);
+        nodes.start(2);
+        nodes.run("nodes add " + nodes.address(2));
+        api = ApiCaller.of(nodes, "n2");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        nodes.close();
+    }
+
+    private static String create(String shard) {
+        nodes.run("shards create " + shard + " --application wallets --nodes n1");
+        await().atMost(TIMEOUT).untilAsserted(() -> api.get("shards/" + shard + "/openapi.json")
+                .expect(200));
+        return "shards/" + shard + "/";
+    }
+
+    private static String result(String path, String json) {
+        return api.post(path, json).expect(200).json().get("result").toString().replace('"', '\'');
+    }
+
+    @Test
+    void aShardAnswersWithResultsAndProblems() {
+        String shard = create("one");
+        String deposit = shard + "commands/Deposit";
+        ApiCaller once = api.with("Idempotency-Key", "once");
+
+        ApiCaller.Exchange first =
+                once.post(deposit, "{'owner':'Ann','cents':'9007199254740993'}").expect(200);
+        once.post(deposit, "{'cents':9007199254740993,'owner':'ann'}").expect(200, first.text());
+        once.post(deposit, "{'owner':'ann','cents':1}").expect(422, "IDEMPOTENCY_KEY_REUSED");
+        api.post(deposit, "{'owner':'ann','cents':0}").expect(400, "cents must be positive");
+        api.post(deposit, "{'owner':'ann','cents':true}")
+                .expect(400, "field cents")
+                .expect(400, "rejected");
+        api.with("If-Match", "*").post(deposit, "{'owner':'ann','cents':1}").expect(400);
+        api.post(shard + "queries/Deposit", "{'owner':'ann','cents':1}").expect(404, "/commands/Deposit");
+        api.post(shard + "commands/Expire", "{'owner':'ann'}").expect(404, "UNKNOWN_REQUEST");
+        api.post(shard + "entries", "{}").expect(400, "/one/commands/NAME");
+        api.post(shard + "commands/Pay", "{'from':'bob','to':'ann','cents':1}")
+                .expect(409, "\"code\":\"no-funds\",\"detail\":\"bob has 0\"");
+
+        for (String read : List.of("", "?consistency=eventual", "?after=" + first.at("/token"))) {
+            assertThat(result(shard + "queries/Balance" + read, "{'owner':'ann'}"))
+                    .isEqualTo("{'owner':'ann','cents':'9007199254740993'}");
+        }
+        assertThat(result(shard + "queries/Balance", "{'owner':'bob'}")).isEqualTo("null");
+        assertThat(result(shard + "queries/Echo", "{'owner':'a','sample':" + Wallets.SAMPLE + "}"))
+                .isEqualTo(Wallets.SAMPLE);
+        api.post(shard + "queries/Total?consistency=strong", "{}").expect(400, "consistency");
+        assertThat(api.post(deposit + "?concern=one", "{'owner':'bob','cents':1}")
+                        .status())
+                .isIn(200, 202);
+    }
+
+    @Test
+    void callsThroughARouteAreExactDuringASplit() throws IOException {
+        create("whole");
+        nodes.apply("routes: {bank: {hash: [whole]}}\n");
+        ApiCaller once = api.with("Idempotency-Key", "pay");
+        String pay = "{'from':'ann','to':'cat','cents':1}";
+        api.post("shards/bank/commands/Deposit", "{'owner':'Ann','cents':5}").expect(200);
+        String paid = once.post("shards/bank/commands/Pay", pay).expect(200).text();
+
+        CompletableFuture<String> split = CompletableFuture.supplyAsync(() -> nodes.run("shards split whole --yes"));
+        int total = 5;
+        for (int afterSplit = 0; afterSplit < 8; afterSplit += split.isDone() ? 1 : 0) {
+            String token = api.post("shards/bank/commands/Deposit", "{'owner':'O" + total + "','cents':1}")
+                    .expect(200)
+                    .at("/token");
+            assertThat(result("shards/bank/queries/Balance?after=" + token, "{'owner':'o" + total + "'}"))
+                    .contains("'1'");
+            assertThat(result("shards/bank/queries/Total?consistency=eventual", "{}"))
+                    .isEqualTo("'" + ++total + "'");
+        }
+        split.join();
+
+        api.post("shards/bank/commands/Pay", pay).expect(409, "CROSS_SHARD");
+        once.post("shards/bank/commands/Pay", pay).expect(200, paid);
+        assertThat(result("shards/bank/queries/Everyone", "{'limit':2}"))
+                .startsWith("{'rows':[{'owner':'ann','cents':'4'},{'owner':'cat','cents':'1'}],'next':'");
+        api.get("shards/bank/openapi.json").expect(200, "/api/v1/shards/bank/queries/Total");
+        assertThat(nodes.run("tables call bank Total")).isEqualTo("\"" + total + "\"");
+        nodes.assertFails(
+                ExitCode.REFUSED, "one shard must own", "tables", "call", "bank", "Pay", pay.replace('\'', '"'));
+    }
+
+    @Test
+    void theCommandLineCallsAndPrintsTheLog() throws IOException {
+        create("shell");
+        Path file = Files.writeString(directory.resolve("request"), "{\"owner\": \"ann\",\r\n \"cents\": 5}\r\n");
+        String deposit = "tables call shell Deposit --idempotency-key k --input " + file;
+        String wallet = "{\"owner\":\"ann\",\"cents\":\"5\"}";
+
+        assertThat(nodes.run(deposit)).isEqualTo(wallet);
+        assertThat(nodes.run(deposit + " --json")).startsWith("{\"result\":" + wallet + ",\"lsn\":");
+        assertThat(nodes.run("tables call shell Balance {\"owner\":\"ann\"}")).isEqualTo(wallet);
+        assertThat(nodes.json(
+                                ExitCode.REFUSED,
+                                "tables",
+                                "call",
+                                "shell",
+                                "Pay",
+                                "{\"from\":\"a\",\"to\":\"b\",\"cents\":1}")
+                        .at("/error/code")
+                        .asText())
+                .isEqualTo("no-funds");
+        nodes.assertFails(ExitCode.USAGE, "field owner: it is missing", "tables", "call", "shell", "Balance");
+        nodes.expect(ExitCode.USAGE, "tables call shell Total --idempotency-key k");
+        nodes.expect(ExitCode.NOT_FOUND, "tables call shell Expire");
+        assertThat(nodes.run("log tail shell --json"))
+                .contains("\"entry\":", "\"command\":{\"Deposit\":" + wallet + "}");
+    }
+
+    @Test
+    void aCommandNamesTheSynchronousStandbyThatLacksIt() {
+        String shard = create("primary");
+        String request = "{\"owner\":\"ann\",\"cents\":1}";
+        nodes.run("standby create spare --application wallets --nodes n1");
+        nodes.run("standby attach primary " + nodes.address(1) + " --as spare --wait");
+        api.post(shard + "commands/Deposit", request).expect(200, "\"missing\":[]");
+
+        nodes.run("slots pause primary standby");
+        try (ClusterAdmin admin = nodes.admin()) {
+            ShardId id = new ShardId("primary");
+            Lsn confirmed = new Lsn(admin.typed().slots(id).get(0).confirmed());
+            admin.typed().changeSlot(id, new SlotCommand(SlotCommand.Operation.INVALIDATE, "standby", confirmed, 0));
+        }
+
+        api.post(shard + "commands/Deposit", request).expect(200, "\"missing\":[\"standby standby\"]");
+        assertThat(nodes.printed(ExitCode.PARTLY.status(), "tables call primary Deposit " + request))
+                .contains("\"cents\":\"3\"", "but not yet on [standby standby]");
+    }
+}
