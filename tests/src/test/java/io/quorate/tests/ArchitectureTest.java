@@ -21,6 +21,7 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.junit.ArchTests;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import io.quorate.statemachine.cluster.protocol.AdminJson;
 import io.quorate.statemachine.cluster.status.LeaderChoice;
@@ -36,6 +37,8 @@ import io.quorate.wal.resource.Slowdown;
 import io.quorate.wal.resource.Starvation;
 import io.quorate.wal.resource.Timeout;
 import io.quorate.wal.segment.EntryFrames;
+import java.net.URI;
+import java.net.URISyntaxException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.time.Clock;
@@ -45,7 +48,10 @@ import java.util.UUID;
 import java.util.concurrent.ScheduledExecutorService;
 
 /** The picture of docs/ARCHITECTURE.md, held. */
-@AnalyzeClasses(packages = "io.quorate", importOptions = ImportOption.DoNotIncludeTests.class)
+@AnalyzeClasses(
+        packages = "io.quorate",
+        importOptions = ImportOption.DoNotIncludeTests.class,
+        cacheMode = CacheMode.PER_CLASS)
 class ArchitectureTest {
     private static final String[] PURE = {
         "io.quorate.topology..",
@@ -166,9 +172,9 @@ class ArchitectureTest {
             .that()
             .resideInAnyPackage(PURE)
             .should()
-            .dependOnClassesThat()
-            .resideInAnyPackage(
-                    "java.nio.file..", "java.nio.channels..", "java.net..", "org.slf4j..", "org.apache.ratis..")
+            .dependOnClassesThat(resideInAnyPackage(
+                            "java.nio.file..", "java.nio.channels..", "java.net..", "org.slf4j..", "org.apache.ratis..")
+                    .and(not(belongToAnyOf(URI.class, URISyntaxException.class)))) // A URI is only parsed text.
             .orShould()
             .dependOnClassesThat()
             .haveNameMatching("java\\.io\\.(File|RandomAccessFile|Console).*")
