@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -27,9 +28,19 @@ class BackupSimulationTest {
     private static final int STEPS = 150;
 
     @Test
+    void theRulesHoldInAShortRun() throws IOException {
+        run(20);
+    }
+
+    @Test
+    @Tag("integration")
     void everyBackupThatIsListedAsGoodRestoresAndNoLastCopyExpires() throws IOException {
+        run(100);
+    }
+
+    private static void run(int defaultSeeds) throws IOException {
         int first = Integer.getInteger("quorate.seed", 1);
-        int seeds = Integer.getInteger("quorate.seeds", System.getProperty("quorate.seed") == null ? 100 : 1);
+        int seeds = Integer.getInteger("quorate.seeds", System.getProperty("quorate.seed") == null ? defaultSeeds : 1);
         int restores = 0;
         for (int seed = first; seed < first + seeds; seed++) {
             try (Interleaving tasks = new Interleaving()) {

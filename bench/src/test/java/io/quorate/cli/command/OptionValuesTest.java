@@ -28,7 +28,8 @@ class OptionValuesTest {
     private static final List<String> FILES_TO_READ = List.of("/no/such/file", "/");
     private static final List<String> FILES_TO_WRITE = List.of("/no/such/directory/file", "/", "");
 
-    private static final Map<String, List<String>> BAD_OPTIONS = Map.ofEntries(
+    // Without the type arguments, javac needs seconds to infer them.
+    private static final Map<String, List<String>> BAD_OPTIONS = Map.<String, List<String>>ofEntries(
             Map.entry("--server", ADDRESSES),
             Map.entry("--timeout", TIMES_ABOVE_ZERO),
             Map.entry("--ttl", List.of("0s", "-1s", "soon", "9999d", "")),
@@ -225,7 +226,7 @@ class OptionValuesTest {
             Map.entry("VALUE", "v"));
 
     /** What commands cannot do without, besides parameters. */
-    private static final Map<String, List<String>> REQUIRED = Map.ofEntries(
+    private static final Map<String, List<String>> REQUIRED = Map.<String, List<String>>ofEntries(
             Map.entry("quorate node", List.of("--config", "pom.xml", "--check")),
             Map.entry("quorate shards skip", List.of("--lsn", "5", "--yes")),
             Map.entry("quorate nodes remove", List.of("--yes")),

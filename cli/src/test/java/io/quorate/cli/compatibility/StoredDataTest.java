@@ -53,6 +53,9 @@ class StoredDataTest {
     /** The data of release 0.2, which takes too long as well. */
     private static final Path LEVEL_EIGHT = Baselines.DIRECTORY.resolve("16f9d549/data.zip");
 
+    /** The data of release 0.3, whose checks mostly wait for its nodes. */
+    private static final Path LEVEL_NINE = Baselines.DIRECTORY.resolve("a46c7165/data.zip");
+
     /** The data of release 0.5. {@link ReleasedLogsTest} reads a part of it in the smoke set. */
     private static final Path PROTECTION = Baselines.DIRECTORY.resolve("3566c99a/data.zip");
 
@@ -69,7 +72,14 @@ class StoredDataTest {
     static List<Path> fixtures() throws IOException {
         return Baselines.named("data.zip").stream()
                 .filter(zip -> !isBase(zip)
-                        && !List.of(LEVEL_EIGHT, LEVEL_TEN, PROTECTION, RELEASE_SIX, RELEASE_SEVEN, LEVEL_ELEVEN)
+                        && !List.of(
+                                        LEVEL_EIGHT,
+                                        LEVEL_NINE,
+                                        LEVEL_TEN,
+                                        PROTECTION,
+                                        RELEASE_SIX,
+                                        RELEASE_SEVEN,
+                                        LEVEL_ELEVEN)
                                 .contains(zip))
                 .toList();
     }
@@ -95,6 +105,12 @@ class StoredDataTest {
     @Tag("integration")
     void dataOfFeatureLevelEightIsReadInFullAndTakesNewWrites() throws IOException {
         runChecks(LEVEL_EIGHT);
+    }
+
+    @Test
+    @Tag("integration")
+    void dataOfFeatureLevelNineIsReadInFullAndTakesNewWrites() throws IOException {
+        runChecks(LEVEL_NINE);
     }
 
     @Test

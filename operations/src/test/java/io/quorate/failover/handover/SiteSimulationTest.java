@@ -6,14 +6,25 @@ import io.quorate.statemachine.lineage.core.SideState;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the real lineage, findings, gate for deletion, split and switchover of three sites over model shards. */
 class SiteSimulationTest {
     @Test
+    void theRulesHoldInAShortRun() {
+        run(30);
+    }
+
+    @Test
+    @Tag("integration")
     void theRulesHoldForAnOperatorWhoFollowsTheStatus() {
+        run(300);
+    }
+
+    private static void run(long defaultSeeds) {
         long first = Long.getLong("quorate.seed", 1);
-        long seeds = Long.getLong("quorate.seeds", 300);
+        long seeds = Long.getLong("quorate.seeds", defaultSeeds);
         Set<String> outcomes = new TreeSet<>();
         for (long seed = first; seed < first + seeds; seed++) {
             SiteSimulation simulation = new SiteSimulation(seed);

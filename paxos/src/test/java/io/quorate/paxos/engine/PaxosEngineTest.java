@@ -186,6 +186,7 @@ class PaxosEngineTest {
     }
 
     @Test
+    @Tag("integration")
     void anIdleShardElectsAgainWhenOnlyTheLeadersGroupCloses() throws IOException {
         Node first = bootstrap(SHARD);
         append(SHARD, "a");
@@ -197,6 +198,7 @@ class PaxosEngineTest {
     }
 
     @Test
+    @Tag("integration")
     void anIdleShardElectsAgainWhenAFormerLeaderClosesBeforeTheOthersKnowThatItSteppedDown() throws IOException {
         Node first = bootstrap(SHARD);
         append(SHARD, "a");

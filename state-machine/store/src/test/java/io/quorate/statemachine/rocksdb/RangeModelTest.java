@@ -31,6 +31,7 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.ShrinkingMode;
+import net.jqwik.api.Tag;
 import net.jqwik.api.Tuple;
 
 /** On the real apply path, every operation agrees with a {@link TreeMap}: in batches of any size, through refusals, failures and crashes. */
@@ -82,6 +83,14 @@ class RangeModelTest {
                 .ofMaxSize(12);
     }
 
+    @Property(tries = 4, shrinking = ShrinkingMode.OFF)
+    void aReplicaEqualsTheModelInAFewHistories(
+            @ForAll("histories") List<Entry> history, @ForAll Kind kind, @ForAll boolean hasSpareHeap)
+            throws IOException {
+        aReplicaEqualsTheModel(history, kind, hasSpareHeap);
+    }
+
+    @Tag("integration")
     @Property(tries = 20, shrinking = ShrinkingMode.OFF)
     void aReplicaEqualsTheModel(
             @ForAll("histories") List<Entry> history, @ForAll Kind kind, @ForAll boolean hasSpareHeap)

@@ -13,6 +13,12 @@ class PaxosSimulationTest {
 
     @Test
     void randomRunsKeepAllRules() {
+        RUNS.run(200);
+    }
+
+    @Test
+    @Tag("integration")
+    void moreRandomRunsKeepAllRulesAndReachEveryMilestone() {
         System.out.println("Paxos simulation reached " + RUNS.run(1_500, Milestone.values()));
     }
 
