@@ -396,8 +396,8 @@
             <java>
               <!-- The examples are projects of their own, which the root checks. -->
               <includes><include>src/*/java/**/*.java</include><include>examples/*/src/**/*.java</include></includes>
+              <!-- It also removes unused imports. -->
               <palantirJavaFormat><version>2.80.0</version></palantirJavaFormat>
-              <removeUnusedImports/>
               <endWithNewline/>
             </java>
           </configuration>
@@ -445,6 +445,7 @@
             <excludedGroups>${excludedTags}</excludedGroups>
             <argLine>${test.jvm.args}</argLine>
             <forkCount>${test.jvms}</forkCount>
+            <runOrder>alphabetical</runOrder>
             <trimStackTrace>false</trimStackTrace>
             <!-- No test, and no process that a test starts, asks a cloud's instance metadata service for credentials or a region. -->
             <environmentVariables>

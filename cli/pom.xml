@@ -15,7 +15,7 @@
   <properties>
     <module.name>io.quorate.cli</module.name>
     <!-- Commands mostly wait for nodes. -->
-    <test.jvms>2</test.jvms>
+    <test.jvms>3</test.jvms>
   </properties>
 
   <dependencies>
@@ -50,10 +50,13 @@
   </build>
 
   <profiles>
+    <profile><id>chaos</id><properties><test.jvms>2</test.jvms></properties></profile>
+    <profile><id>faults</id><properties><test.jvms>2</test.jvms></properties></profile>
     <profile><id>integration</id><properties><test.jvms>4</test.jvms></properties></profile>
     <!-- The generator of GeneratedClientTest, and what its client needs beyond the test class path. -->
     <profile>
       <id>release</id>
+      <properties><test.jvms>2</test.jvms></properties>
       <build>
         <plugins>
           <plugin>

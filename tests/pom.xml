@@ -15,11 +15,12 @@
   <properties>
     <module.name>io.quorate.tests</module.name>
     <!-- Clusters mostly wait: for elections, deadlines, restarts. -->
-    <test.jvms>3</test.jvms>
+    <test.jvms>4</test.jvms>
   </properties>
 
   <profiles>
     <!-- What disturbs the machine runs alone. -->
+    <profile><id>release</id><properties><test.jvms>3</test.jvms></properties></profile>
     <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
     <!-- The short run of the chaos profile, on Raft and gossip and then on Paxos: mvn -B test -Pfaults -->
     <profile>

@@ -15,7 +15,13 @@
 
   <properties>
     <module.name>io.quorate.statemachine.raft</module.name>
+    <!-- Each Ratis server takes a second to close. -->
+    <test.jvms>3</test.jvms>
   </properties>
+
+  <profiles>
+    <profile><id>chaos</id><properties><test.jvms>1</test.jvms></properties></profile>
+  </profiles>
 
   <dependencies>
     <dependency><groupId>io.quorate</groupId><artifactId>quorate-shard</artifactId></dependency>
