@@ -61,13 +61,5 @@
       <testResource><directory>src/test/resources</directory></testResource>
       <testResource><directory>../client/src/test/resources</directory></testResource>
     </testResources>
-    <plugins>
-      <!-- A package spans this jar and another, so it cannot be a module. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration><archive combine.self="override"/></configuration>
-      </plugin>
-    </plugins>
   </build>
 </project>

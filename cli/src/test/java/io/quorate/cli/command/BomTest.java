@@ -30,6 +30,9 @@ class BomTest {
         for (String module : find("pom.xml", "(?m)^    <module>(?!bom)(.*?)<")) {
             List<String> name = find(module + "/pom.xml", "<module.name>(.*?)<");
             assertThat(name).as("the module name of %s", module).hasSize(1);
+            assertThat(find(module + "/pom.xml", "(<archive combine.self=\"override\")"))
+                    .as("what keeps the name out of the manifest of %s", module)
+                    .isEmpty();
             names.addAll(name);
         }
         assertThat(names).isNotEmpty().doesNotHaveDuplicates();
