@@ -316,7 +316,7 @@ class StatusSummaryTest {
                 .isEqualTo("healthy");
     }
 
-    /** Whoever restarts the next node now stops the shard until this one has caught up. */
+    /** A restart of the next node would now stop the shard until this one has caught up. */
     @Test
     void aReplicaThatIsFarBehindIsToldAndCountsForNothingWhereAnotherIsLost() {
         ObjectNode behind = replica("orders", 3, 2).put("appliedIndex", 20).put("committedIndex", 1021);

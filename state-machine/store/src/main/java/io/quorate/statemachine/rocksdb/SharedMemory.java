@@ -1,6 +1,5 @@
 package io.quorate.statemachine.rocksdb;
 
-import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -86,10 +85,6 @@ final class SharedMemory implements AutoCloseable {
     private final Options template;
 
     /** @param directTables false if only checks for damage use direct I/O */
-    SharedMemory(RocksDbMemory memory, DirectIo io, boolean directTables) {
-        this(memory, io, directTables, RowCaching.ON, BatchHeap.of(HeapShares.ofJvm()));
-    }
-
     SharedMemory(RocksDbMemory memory, DirectIo io, boolean directTables, RowCaching caching, BatchHeap batchHeap) {
         this(
                 memory,

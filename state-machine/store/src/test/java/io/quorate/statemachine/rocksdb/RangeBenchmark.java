@@ -2,6 +2,7 @@ package io.quorate.statemachine.rocksdb;
 
 import io.quorate.statemachine.store.Keyspace;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,7 +26,8 @@ public final class RangeBenchmark {
     /** Runs both kinds of deletion twice, the first time to warm up. */
     public static void main(String[] arguments) throws Exception {
         Path root = Files.createTempDirectory("quorate-range-benchmark");
-        try (SharedMemory shared = new SharedMemory(RocksDbMemory.lan(), DirectIo.OFF, false)) {
+        try (SharedMemory shared = new SharedMemory(
+                RocksDbMemory.lan(), DirectIo.OFF, false, RowCaching.ON, BatchHeap.of(HeapShares.ofJvm()))) {
             for (int round = 0; round < 4; round++) {
                 try (StoreDatabase database = StoreDatabase.open(shared, root.resolve("store" + round), false);
                         WriteOptions options = new WriteOptions().setDisableWAL(true)) {

@@ -7,6 +7,7 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,7 +32,8 @@ class ScanCursorTest {
     @Test
     void aReusedIteratorObeysEachNewBoundAndEndsWithTheNextWrite(@TempDir Path directory)
             throws IOException, RocksDBException {
-        try (SharedMemory shared = new SharedMemory(RocksDbMemory.local(), DirectIo.OFF, false)) {
+        try (SharedMemory shared = new SharedMemory(
+                RocksDbMemory.local(), DirectIo.OFF, false, RowCaching.ON, BatchHeap.of(HeapShares.ofJvm()))) {
             StoreDatabase database = StoreDatabase.open(shared, directory, false);
             try (RocksDbStateStore store =
                     new RocksDbStateStore(shared, database, directory, Position.START, List.of(), () -> {})) {

@@ -9,6 +9,7 @@ import io.quorate.statemachine.store.Keyspace;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateBatch;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -100,8 +101,12 @@ class StoreShapeTest {
     void anOpenStoreChangesItsShapeBothWaysAndKeepsItsRows(@TempDir Path directory)
             throws IOException, RocksDBException {
         long bufferBytes = 256 << 10;
-        try (SharedMemory shared =
-                new SharedMemory(new RocksDbMemory(64 * MIB, 32 * MIB, bufferBytes, 2), DirectIo.OFF, false)) {
+        try (SharedMemory shared = new SharedMemory(
+                new RocksDbMemory(64 * MIB, 32 * MIB, bufferBytes, 2),
+                DirectIo.OFF,
+                false,
+                RowCaching.ON,
+                BatchHeap.of(HeapShares.ofJvm()))) {
             StoreDatabase database = StoreDatabase.open(shared, directory, false);
             try (RocksDbStateStore store =
                     new RocksDbStateStore(shared, database, directory, Position.START, List.of(), () -> {})) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.store.Position;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.resource.HeapShares;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +19,8 @@ class WriteStallTest {
     @Test
     void writesAreDelayedBeforeRocksDbStallsAndUntilCompactionsCatchUp(@TempDir Path directory)
             throws IOException, RocksDBException {
-        try (SharedMemory shared = new SharedMemory(RocksDbMemory.local(), DirectIo.OFF, false)) {
+        try (SharedMemory shared = new SharedMemory(
+                RocksDbMemory.local(), DirectIo.OFF, false, RowCaching.ON, BatchHeap.of(HeapShares.ofJvm()))) {
             StoreDatabase database = StoreDatabase.open(shared, directory, false);
             try (RocksDbStateStore store =
                     new RocksDbStateStore(shared, database, directory, Position.START, List.of(), () -> {})) {

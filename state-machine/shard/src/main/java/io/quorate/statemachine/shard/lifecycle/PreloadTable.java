@@ -144,7 +144,7 @@ public final class PreloadTable {
     /**
      * Ends a preload, so that what it sealed stays as it is.
      *
-     * @param fingerprint that the shard is founded on; empty if on nothing
+     * @param fingerprint of the state on which the shard is bootstrapped; empty if it has none
      * @throws IOException if it sealed anything else: this replica would differ from the others
      */
     void endWith(ShardDescriptor descriptor, Optional<String> fingerprint) throws IOException {
@@ -156,7 +156,7 @@ public final class PreloadTable {
         }
     }
 
-    /** Ends a preload of who joins instead: what it sealed stays only if the shard was founded on just that. */
+    /** Ends the preload of a member that joins instead. Its sealed state stays only if the shard was bootstrapped on it. */
     void endKeeping(ShardDescriptor descriptor, Optional<String> fingerprint) throws IOException {
         end(descriptor.groupId());
         FirstState sealed = directory.firstState(descriptor.groupId());
