@@ -14,6 +14,7 @@ import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -71,7 +72,7 @@ final class CallQueries {
                     ShapedQuery.shapesOf(shapes.request(), shapes.result()).encode(),
                     kind == Kind.QUERY_ALL ? List.of() : schema.routingKeys(Handler.routingKeyOf(bytes), request),
                     schema.version());
-        } catch (IllegalArgumentException | Refusal e) {
+        } catch (RuntimeException e) { // rowKeys() may throw anything.
             return invalid(handler.name(), e);
         }
     }
@@ -98,11 +99,12 @@ final class CallQueries {
     /** This text is never logged, so it may quote any exception of a constructor. */
     private static Preparation invalid(String name, RuntimeException failure) {
         Throwable cause = failure.getCause() == null ? failure : failure.getCause();
-        String reason = String.valueOf(failure.getMessage());
+        String reason = Objects.requireNonNullElse(failure.getMessage(), failure.toString());
         String detail =
                 cause.getMessage() == null || reason.contains(cause.getMessage()) ? "" : ": " + cause.getMessage();
+        // The round trip replaces a lone surrogate, which a tuple cannot hold.
         return new CallQuery.Invalid(
-                "bad request " + name + ": " + reason + detail,
+                Bytes.utf8("bad request " + name + ": " + reason + detail).utf8(),
                 cause instanceof Refusal refusal ? refusal.code() : Optional.empty());
     }
 

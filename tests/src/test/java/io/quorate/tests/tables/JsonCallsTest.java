@@ -46,7 +46,15 @@ class JsonCallsTest {
 
     sealed interface Call<R> extends Request<R> {}
 
-    record Tag(String item, Set<String> tags, long weight) implements Call<Long> {}
+    record Tag(String item, Set<String> tags, long weight) implements Call<Long> {
+        @Override
+        public List<Record> rowKeys() {
+            if (item.isEmpty()) {
+                throw new IllegalStateException("no item " + (char) 0xd800);
+            }
+            return List.of();
+        }
+    }
 
     private static final Schema TAGS = Schema.builder("tags", Call.class)
             .command(Tag.class, (it, state) -> state.revision() + it.weight())
@@ -155,6 +163,13 @@ class JsonCallsTest {
                 assertThat(call.result((AppendOutcome.Committed) repeat)).contains("\"" + first + "\"");
             }
             assertFails(Reason.BAD_REQUEST, "field tags", () -> prepare(shard, "Tag", "{'item':'a','tags':['x','x']}"));
+        }
+    }
+
+    @Test
+    void anyExceptionOfRowKeysIsTheRequestsFault() {
+        try (ShardDriver shard = ShardDriver.of(() -> new TableApplication(TAGS))) {
+            assertFails(Reason.BAD_REQUEST, "no item", () -> prepare(shard, "Tag", "{'item':''}"));
         }
     }
 

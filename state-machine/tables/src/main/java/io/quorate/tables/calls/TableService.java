@@ -114,7 +114,8 @@ public final class TableService {
                 none -> CompletableFuture.failedFuture(new CallException(
                         Reason.NO_TABLES,
                         "the application of shard " + shard.id()
-                                + " is no TableApplication, so its requests have no JSON form")));
+                                + " is no TableApplication, so its requests have no JSON form (it answered: "
+                                + none.getMessage() + ")")));
     }
 
     static CompletableFuture<Catalog> catalog(ShardClient shard) {
