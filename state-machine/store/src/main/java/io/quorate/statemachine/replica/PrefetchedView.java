@@ -1,5 +1,6 @@
 package io.quorate.statemachine.replica;
 
+import java.util.HashMap;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.Bytes;
@@ -19,8 +20,13 @@ import java.util.function.Function;
 final class PrefetchedView implements StateView {
     private static final int MAX_KEYS = 8192;
     private static final long MAX_KEY_BYTES = 1 << 20;
+    private static final int MAX_SEEN = 64;
+    private static final int MAX_SEEN_BYTES = 256;
 
     private final StateView stored;
+    /** The first small rows that the batch has read without a hint, and the keys that it has missed, which no cache keeps. */
+    private final Map<Bytes, Optional<Bytes>> seen = new HashMap<>();
+
     private final boolean readsByKey;
     private Map<Bytes, Bytes> fetched = Map.of();
 
@@ -38,6 +44,7 @@ final class PrefetchedView implements StateView {
 
     /** Replaces the fetched values by those that the application names for these records. */
     void prefetch(List<LogRecord> records, Application application, Function<List<Bytes>, Map<Bytes, Bytes>> fetch) {
+        seen.clear();
         Keys keys = new Keys();
         for (LogRecord record : records) {
             if (record.kind() == EntryKind.USER && !keys.addHints(application, record.payload())) {
@@ -77,7 +84,17 @@ final class PrefetchedView implements StateView {
     @Override
     public Optional<Bytes> get(Bytes key) {
         Bytes value = fetched.isEmpty() ? null : fetched.get(key);
-        return value != null ? Optional.of(value) : stored.get(key);
+        if (value != null) {
+            return Optional.of(value);
+        }
+        Optional<Bytes> read = seen.get(key);
+        if (read == null) {
+            read = stored.get(key);
+            if (seen.size() < MAX_SEEN && key.length() + read.orElse(Bytes.EMPTY).length() <= MAX_SEEN_BYTES) {
+                seen.put(Bytes.wrap(key.toArray()), read); // The application may reuse its array.
+            }
+        }
+        return read;
     }
 
     @Override

@@ -104,6 +104,11 @@ final class PointReads implements AutoCloseable {
         }
     }
 
+    /** Says that {@link #cached} will be asked for these keys next. */
+    void touch(List<Bytes> keys, int valueBytes) {
+        cache.ifPresent(rows -> rows.touch(owner.id(), keys, valueBytes));
+    }
+
     /** Returns one of the application's rows if the cache has it. Otherwise the caller asks RocksDB. */
     Optional<Bytes> cached(Bytes key, ReadOptions options, long sequence) throws RocksDBException {
         expectReads();

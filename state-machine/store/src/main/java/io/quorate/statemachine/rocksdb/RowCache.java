@@ -1,5 +1,7 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.concurrent.locks.StampedLock;
+import java.util.List;
 import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
@@ -20,6 +22,10 @@ final class RowCache implements AutoCloseable {
     private final RowStripe[] stripes;
     private final boolean verifies;
     private final AtomicLong owners = new AtomicLong();
+    private final StampedLock layout = new StampedLock();
+    /** Keeps the compiler from removing the loads of {@link #touch}. */
+    @SuppressWarnings("UnusedVariable")
+    private int touched;
 
     /** @param verifies as {@link RowCaching#VERIFY} */
     RowCache(long bytes, boolean verifies) {
@@ -28,7 +34,7 @@ final class RowCache implements AutoCloseable {
         }
         this.verifies = verifies;
         this.stripes = new RowStripe[Math.toIntExact((bytes - 1) / MAX_STRIPE_BYTES + 1)];
-        Arrays.setAll(stripes, any -> new RowStripe((int) (bytes / stripes.length)));
+        Arrays.setAll(stripes, any -> new RowStripe((int) (bytes / stripes.length), layout.asWriteLock()));
     }
 
     boolean verifies() {
@@ -44,6 +50,41 @@ final class RowCache implements AutoCloseable {
     Optional<Bytes> get(long owner, Bytes key, long oldest, long newest) {
         long hash = hash(owner, key);
         return stripeOf(hash).get(owner, (int) hash, key, oldest, newest);
+    }
+
+    /**
+     * Loads the rows of some keys into the processor's cache, all buckets first. The waits for memory then overlap, which they cannot in
+     * {@link #get}, where each load depends on the one before and a lock ends them. It changes nothing.
+     *
+     * @param valueBytes a guess at the size of each value
+     */
+    void touch(long owner, List<Bytes> keys, int valueBytes) {
+        RowStripe[] holders = new RowStripe[keys.size()];
+        int[] places = new int[keys.size()];
+        for (int i = 0; i < places.length; i++) {
+            long hash = hash(owner, keys.get(i));
+            holders[i] = stripeOf(hash);
+            places[i] = (int) hash;
+        }
+        long stamp = layout.tryReadLock();
+        if (stamp == 0) {
+            return;
+        }
+        try {
+            int sum = 0;
+            for (int i = 0; i < places.length; i++) {
+                sum += holders[i].touchBucket(places[i]);
+            }
+            for (int i = 0; i < places.length; i++) {
+                places[i] = holders[i].guessLocation(places[i]);
+            }
+            for (int i = 0; i < places.length; i++) {
+                sum += holders[i].touchRow(places[i], RowStripe.HEADER_BYTES + keys.get(i).length() + valueBytes);
+            }
+            touched = sum;
+        } finally {
+            layout.unlockRead(stamp);
+        }
     }
 
     /** As {@link RowStripe#fill}. */

@@ -50,6 +50,16 @@ final class RowIndex implements AutoCloseable {
         return (int) (entry >>> Integer.SIZE) == hash ? (int) entry : NONE;
     }
 
+    /** Returns the location in the first slot that has a hash, or {@link #NONE}. */
+    int firstLocation(int hash) {
+        int first = bucketOf(hash);
+        int location = NONE;
+        for (int slot = first; slot < first + BUCKET_SLOTS && location == NONE; slot++) {
+            location = location(slot, hash);
+        }
+        return location;
+    }
+
     /** Returns the slot of a hash's bucket that has this location, or -1. {@link #NONE} finds a free slot. */
     int slotOf(int hash, int location) {
         int first = bucketOf(hash);

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.rocksdb;
 
+import java.util.concurrent.locks.Lock;
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -22,14 +23,18 @@ final class RowStripe implements AutoCloseable {
     private static final int VALUE_LENGTH = 6;
     private static final int OWNER = 8;
     private static final int STAMP = 16;
-    private static final int HEADER_BYTES = 24;
+    static final int HEADER_BYTES = 24;
     private static final long WAS_READ = 1;
 
     private static final int MAX_SEGMENTS = 64;
     private static final int MIN_SEGMENT_BYTES = 1 << 10;
     private static final int MAX_ROW_BYTES = 16 << 10;
     private static final int INDEX_SHARE = 8;
+    private static final int CACHE_LINE_BYTES = 64;
+    /** The processor fetches the rest of a longer row by itself, once that is read in order. */
+    private static final int MAX_TOUCHED_BYTES = 512;
 
+    private final Lock layout;
     private final int budgetBytes;
     private final int segmentBits;
     private final int maxRowBytes;
@@ -48,7 +53,9 @@ final class RowStripe implements AutoCloseable {
     private long hits;
     private long misses;
 
-    RowStripe(int budgetBytes) {
+    /** @param layout is held while memory is allocated or freed, and shared by those that {@linkplain #touchBucket touch} it */
+    RowStripe(int budgetBytes, Lock layout) {
+        this.layout = layout;
         int segmentBytes = Integer.highestOneBit(Math.max(MIN_SEGMENT_BYTES, 2 * (budgetBytes / MAX_SEGMENTS) - 1));
         this.budgetBytes = budgetBytes;
         this.segmentBits = Integer.numberOfTrailingZeros(segmentBytes);
@@ -73,6 +80,34 @@ final class RowStripe implements AutoCloseable {
         }
         misses++;
         return Optional.empty();
+    }
+
+    /**
+     * Loads a hash's bucket into the processor's cache. This and the next two methods do not take the stripe's lock, so what they read may be
+     * stale or torn, and must decide nothing. The caller shares the lock of the layout.
+     */
+    int touchBucket(int hash) {
+        return index.location(index.bucketOf(hash));
+    }
+
+    /** Returns where the row of a hash probably is. */
+    int guessLocation(int hash) {
+        return index.firstLocation(hash);
+    }
+
+    /** Loads the first bytes of a row, and returns a number that depends on them. */
+    int touchRow(int location, int bytes) {
+        int number = (location >>> segmentBits) - 1;
+        ByteBuffer segment = number >= 0 && number < MAX_SEGMENTS ? segments[number] : null;
+        int sum = 0;
+        if (segment != null) {
+            int end = Math.min(offsetOf(location) + Math.min(bytes, MAX_TOUCHED_BYTES), segment.capacity());
+            for (int at = offsetOf(location); at < end; at += CACHE_LINE_BYTES) {
+                sum += segment.get(at);
+            }
+            sum += segment.get(end - 1);
+        }
+        return sum;
     }
 
     /** Stores a row that was read, if the sequence number is still current. That is checked under the lock, which a later write must take. */
@@ -188,10 +223,12 @@ final class RowStripe implements AutoCloseable {
     private boolean makeRoom(int size) {
         int segmentBytes = 1 << segmentBits;
         if (index.isCrowded() && 2 * index.sizeBytes() <= budgetBytes / INDEX_SHARE) {
-            index = index.doubled();
-            while (sizeBytes() > budgetBytes) {
-                freeLastSegment();
-            }
+            changeLayout(() -> {
+                index = index.doubled();
+                while (sizeBytes() > budgetBytes) {
+                    freeLastSegment();
+                }
+            });
         }
         if (segmentCount > 0 && ends[appending] + size <= segmentBytes) {
             return true;
@@ -199,7 +236,7 @@ final class RowStripe implements AutoCloseable {
         boolean mayGrow = sizeBytes() + segmentBytes <= budgetBytes;
         if (mayGrow && 2L * liveBytes >= (long) segmentCount * segmentBytes) {
             memory[segmentCount] = new NativeBuffer(segmentBytes);
-            segments[segmentCount] = memory[segmentCount].bytes();
+            changeLayout(() -> segments[segmentCount] = memory[segmentCount].bytes());
             appending = segmentCount++;
         } else {
             appending = nextSwept % segmentCount;
@@ -207,6 +244,15 @@ final class RowStripe implements AutoCloseable {
             sweep(appending, segmentBytes, !mayGrow);
         }
         return ends[appending] + size <= segmentBytes;
+    }
+
+    private void changeLayout(Runnable change) {
+        layout.lock();
+        try {
+            change.run();
+        } finally {
+            layout.unlock();
+        }
     }
 
     private void freeLastSegment() {
