@@ -1,5 +1,6 @@
 package io.quorate.tables;
 
+import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Projection;
@@ -83,6 +84,10 @@ final class KeyFields<R> {
         TupleWriter out = new TupleWriter().raw(prefix);
         projection.copy(out, row);
         return out.toBytes();
+    }
+
+    boolean areKeptBy(Codec<?> key, R row) {
+        return key.keeps(projection, row);
     }
 
     boolean hasEmptyOptional(R row) {

@@ -58,6 +58,9 @@ record StoredTable<R extends Record>(
 
     /** A constructor runs again at each read. It may normalize a value, but a second run must not change a key. */
     private void checkFoundAgain(StateTransaction transaction, Bytes key, R row, Bytes value) {
+        if (rows.keeps(row) && table.canName(key, row)) {
+            return;
+        }
         R again;
         try {
             again = rows.decode(value);

@@ -110,6 +110,11 @@ public final class Table<K extends Record, R extends Record> {
         }
     }
 
+    /** Does the same for the key of a row, and mostly needs no bytes for it. */
+    boolean canName(Bytes storeKey, R row) {
+        return fields.areKeptBy(keys, row) || canName(storeKey);
+    }
+
     @Override
     public String toString() {
         return "table " + name;

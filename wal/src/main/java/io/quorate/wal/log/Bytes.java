@@ -197,4 +197,22 @@ public final class Bytes implements Comparable<Bytes> {
     public boolean startsWith(Bytes prefix) {
         return length >= prefix.length && slice(0, prefix.length).equals(prefix);
     }
+
+    /** Returns the index of the first zero byte from an index on, or the length if there is none. API: internal. */
+    public int nextZero(int from) {
+        long lowBits = 0x7f7f7f7f7f7f7f7fL;
+        int end = offset + length;
+        int at = offset + Objects.checkIndex(from, length + 1);
+        for (; at <= end - Long.BYTES; at += Long.BYTES) {
+            long word = (long) LONG.get(array, at);
+            long zeros = ~((word & lowBits) + lowBits | word | lowBits); // The high bit of each zero byte.
+            if (zeros != 0) {
+                return at - offset + Long.numberOfLeadingZeros(zeros) / Byte.SIZE;
+            }
+        }
+        while (at < end && array[at] != 0) {
+            at++;
+        }
+        return at - offset;
+    }
 }

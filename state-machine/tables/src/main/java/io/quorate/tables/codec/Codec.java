@@ -5,12 +5,17 @@ import io.quorate.wal.log.Bytes;
 /**
  * Converts the values of one type to tuples and back. A record is a tuple of its fields, a member of a sealed interface is its simple name
  * and then its fields, and any other value is a tuple of one element. Each method throws {@link CodecException} for a bad value or bad
- * input. Immutable.
+ * input. Thread-safe.
  *
  * @param <T> the type
  */
 public final class Codec<T> {
+    private static final int MAX_EXPECTED_BYTES = 1024;
+    private static final int SIZE_TOLERANCE = 16;
+
     private final Element element;
+    /** About the size of the last value. Threads may race for it, because it only sizes a buffer. */
+    private int expectedBytes;
 
     Codec(Element element) {
         this.element = element;
@@ -26,9 +31,23 @@ public final class Codec<T> {
     }
 
     public Bytes encode(T value) {
-        TupleWriter out = new TupleWriter();
+        TupleWriter out = new TupleWriter(expectedBytes);
         write(out, value);
-        return out.toBytes();
+        int length = Math.min(out.length(), MAX_EXPECTED_BYTES);
+        if (Math.abs(length - expectedBytes) > SIZE_TOLERANCE) {
+            expectedBytes = length;
+        }
+        return out.finish();
+    }
+
+    /** Returns true if a record would be read back with equal fields. It is false where only reading it back can tell. */
+    public boolean keeps(T value) {
+        return element instanceof RecordElement record && record.keeps(record.fieldsOf(value));
+    }
+
+    /** Does the same for the record that its constructor makes of some fields of another. */
+    public <R> boolean keeps(Projection<R> fields, R other) {
+        return element instanceof RecordElement record && record.keeps(fields.valuesOf(other));
     }
 
     public T decode(Bytes tuple) {

@@ -83,6 +83,14 @@ public final class Projection<R> {
         return element.shape instanceof Shape.OptionalOf && element.isZero(get(value, field));
     }
 
+    Object[] valuesOf(R value) {
+        Object[] values = new Object[positions.length];
+        for (int field = 0; field < values.length; field++) {
+            values[field] = get(value, field);
+        }
+        return values;
+    }
+
     /** The value of one of the key's fields. */
     public Object get(R value, int field) {
         return row.get(Element.present(value), positions[field]);

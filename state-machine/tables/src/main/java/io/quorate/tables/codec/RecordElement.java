@@ -1,5 +1,6 @@
 package io.quorate.tables.codec;
 
+import java.util.Objects;
 import java.util.List;
 
 /**
@@ -27,6 +28,8 @@ final class RecordElement extends Element.Nested {
     /** The number of fields that are written even if they hold their zero. */
     private final int required;
 
+    private final boolean exact;
+
     /** @param wasEmpty whether the record's first version had no field */
     RecordElement(Class<?> type, Shape.RecordOf shape, List<Element> components, Mode mode, boolean wasEmpty) {
         super(shape);
@@ -37,6 +40,43 @@ final class RecordElement extends Element.Nested {
         this.mode = mode;
         this.known = shape.fields();
         this.components = components.toArray(Element[]::new);
+        this.exact = known.size() == components.size() && components.stream().allMatch(RecordElement::isExact);
+    }
+
+    /** Whether each value is read back as an equal one, and no constructor of the application runs for it. */
+    private static boolean isExact(Element field) {
+        Shape value = field.shape instanceof Shape.OptionalOf optional ? optional.value() : field.shape;
+        return value instanceof Shape.EnumOf
+                || value instanceof Shape.Scalar scalar
+                        && scalar != Shape.Scalar.LOCALE
+                        && scalar != Shape.Scalar.URI
+                        && (scalar != Shape.Scalar.BYTES || field instanceof ScalarElement);
+    }
+
+    Object[] fieldsOf(Object record) {
+        Object[] values = new Object[exact ? components.length : 0];
+        for (int i = 0; i < values.length; i++) {
+            values[i] = access.get(record, i);
+        }
+        return values;
+    }
+
+    /** Returns true if reading these fields would give them to the constructor as they are, and that leaves them equal. */
+    boolean keeps(Object[] values) {
+        if (!exact) {
+            return false;
+        }
+        try {
+            Object record = access.create(values);
+            for (int i = 0; i < values.length; i++) {
+                if (!Objects.equals(access.get(record, i), values[i])) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (CodecException rejected) {
+            return false;
+        }
     }
 
     @Override

@@ -102,6 +102,21 @@ public final class TupleReader {
         return text;
     }
 
+    /** Returns a string's UTF-8 without decoding it, unless it needs a check. The result may share the input's array. */
+    public Bytes utf8() {
+        int start = position;
+        code(TypeCode.STRING, TypeCode.STRING, "a string");
+        Bytes utf8 = unescaped();
+        for (int i = 0; i < utf8.length(); i++) {
+            if (utf8.at(i) < 0) {
+                position = start;
+                string();
+                break;
+            }
+        }
+        return utf8;
+    }
+
     /** Enters a nested tuple. */
     public void begin() {
         code(TypeCode.NESTED, TypeCode.NESTED, "a nested tuple");
@@ -128,7 +143,7 @@ public final class TupleReader {
         }
         switch (hasNext() ? input.at(position) : TypeCode.NULL) {
             case TypeCode.BYTES -> bytes();
-            case TypeCode.STRING -> string();
+            case TypeCode.STRING -> utf8();
             case TypeCode.DOUBLE -> real();
             case TypeCode.FALSE, TypeCode.TRUE -> bool();
             case TypeCode.UUID -> uuid();
@@ -181,8 +196,9 @@ public final class TupleReader {
     private Bytes unescaped() {
         int start = position;
         int zeros = 0;
-        int end = TypeCode.nextZero(input, start);
-        for (; isEscaped(end); end = TypeCode.nextZero(input, end + 2)) {
+        int first = input.nextZero(start);
+        int end = first;
+        for (; isEscaped(end); end = input.nextZero(end + 2)) {
             zeros++;
         }
         take(end - start + 1);
@@ -190,8 +206,8 @@ public final class TupleReader {
             return input.slice(start, end - start);
         }
         byte[] plain = new byte[end - start - zeros];
-        for (int from = start, to = 0; from < end; ) {
-            int run = TypeCode.nextZero(input, from) - from;
+        for (int from = start, to = 0, left = zeros; from < end; left--) {
+            int run = (from == start ? first : left == 0 ? end : input.nextZero(from)) - from;
             input.slice(from, run).copyTo(plain, to);
             from += run + 2;
             to += run + 1;

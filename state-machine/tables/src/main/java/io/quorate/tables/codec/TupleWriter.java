@@ -13,9 +13,17 @@ public final class TupleWriter {
     /** Room for a few escapes and a following field, so that a long value makes the buffer grow only once. */
     private static final int SPARE_BYTES = 32;
 
-    private byte[] buffer = new byte[64];
+    private byte[] buffer;
     private int length;
     private int depth;
+
+    public TupleWriter() {
+        this(SPARE_BYTES);
+    }
+
+    TupleWriter(int expectedBytes) {
+        buffer = new byte[expectedBytes + SPARE_BYTES];
+    }
 
     /** The exclusive end of the tuples that begin with the elements of {@code prefix}. It leaves out {@code ("a\0")} for {@code ("a")}. */
     public static Bytes endOf(Bytes prefix) {
@@ -124,6 +132,13 @@ public final class TupleWriter {
         return Bytes.wrap(Arrays.copyOf(buffer, length));
     }
 
+    /** Returns what was written, without a copy unless much of the buffer is unused. The writer must not be used again. */
+    Bytes finish() {
+        return buffer.length - length <= 2 * SPARE_BYTES && length > 2 * SPARE_BYTES
+                ? Bytes.wrap(buffer, 0, length)
+                : toBytes();
+    }
+
     /** Removes and returns the bytes from {@code start} on. */
     public Bytes cut(int start) {
         Bytes tail = Bytes.wrap(Arrays.copyOfRange(buffer, start, length));
@@ -144,9 +159,11 @@ public final class TupleWriter {
 
     /** Appends the bytes with their zeros escaped, and then the terminator. */
     private TupleWriter escaped(Bytes value) {
-        reserve(value.length() + SPARE_BYTES);
+        if (value.length() >= buffer.length - length) {
+            reserve(value.length() + SPARE_BYTES);
+        }
         int from = 0;
-        for (int zero = TypeCode.nextZero(value, 0); zero < value.length(); zero = TypeCode.nextZero(value, from)) {
+        for (int zero = value.nextZero(0); zero < value.length(); zero = value.nextZero(from)) {
             raw(value.slice(from, zero + 1 - from)).put(TypeCode.ESCAPE);
             from = zero + 1;
         }

@@ -46,12 +46,11 @@ public final class RoutingKeys {
      */
     public static Bytes of(Bytes tuple, int offset) {
         TupleReader in = new TupleReader(tuple.slice(offset, tuple.length() - offset));
-        return Bytes.utf8(
-                switch (in.hasNext() ? tuple.at(offset) : STRING) {
-                    case STRING -> in.string();
-                    case BYTES -> HexFormat.of().formatHex(in.bytes().toArray());
-                    case UUID -> in.uuid().toString();
-                    default -> Long.toString(in.integer());
-                });
+        return switch (in.hasNext() ? tuple.at(offset) : STRING) {
+            case STRING -> in.utf8().compact();
+            case BYTES -> Bytes.utf8(HexFormat.of().formatHex(in.bytes().toArray()));
+            case UUID -> Bytes.utf8(in.uuid().toString());
+            default -> Bytes.utf8(Long.toString(in.integer()));
+        };
     }
 }

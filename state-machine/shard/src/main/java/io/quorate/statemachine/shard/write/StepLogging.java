@@ -65,6 +65,7 @@ public final class StepLogging {
                 notBeforeNanos = System.nanoTime() + RETRY_NANOS;
             }
             busy.set(false);
+            tick(System.nanoTime());
         });
     }
 }
