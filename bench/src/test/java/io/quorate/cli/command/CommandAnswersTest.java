@@ -157,6 +157,7 @@ class CommandAnswersTest {
                 "app query events x",
                 "tables list events",
                 "tables call events Request",
+                "tables refused events",
                 "tables get events t k",
                 "tables scan events t",
                 "tables export events t --save " + directory.resolve("rows"),

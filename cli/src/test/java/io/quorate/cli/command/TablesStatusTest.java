@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What an operator sees of a route of tables whose shards lack their keys, of pending events, and of an index that has met duplicates. */
+/** What an operator sees of a route of tables whose shards lack their keys, of pending events, of refused messages, and of an index that has met duplicates. */
 @Tag("integration")
 class TablesStatusTest {
     record Note(String author, int number, String text) {}
@@ -35,6 +35,10 @@ class TablesStatusTest {
 
     record Write(String author, Note note, int events) implements Call<Note> {}
 
+    record Forward(String author, Note note) implements Call<Void> {}
+
+    record Keep(String author, Note note) implements Call<Note> {}
+
     private static final Table<NoteKey, Note> NOTES = Table.of("notes", NoteKey.class, Note.class);
     private static final Outbox<Note> MAILS = Outbox.of("mails", Note.class);
 
@@ -43,6 +47,11 @@ class TablesStatusTest {
                 .table(NOTES)
                 .outbox(MAILS)
                 .allowImports()
+                .command(Forward.class, (it, state) -> {
+                    state.send(new Keep(it.note().author(), it.note()));
+                    return null;
+                })
+                .message(Keep.class, (it, state) -> state.insert(NOTES, it.note()))
                 .command(Write.class, (it, state) -> {
                     for (int i = 0; i < it.events(); i++) {
                         state.emit(MAILS, it.note());
@@ -102,6 +111,38 @@ class TablesStatusTest {
             awaitStatus(nodes, ExitCode.PARTLY, "index_unready", "by-text");
             book.call(new Write("zoe", new Note("zoe", 2, "bye"), 0));
             awaitStatus(nodes, ExitCode.OK, "healthy");
+        }
+    }
+
+    @Test
+    void aRefusedMessageIsReportedUntilItIsSettledAndARestoreWarnsOfMessages(@TempDir Path directory)
+            throws IOException {
+        Schema schema = firstVersion().build();
+        try (LocalCluster nodes = LocalCluster.daemons(directory, node -> new TableApplication(schema))
+                        .init(1);
+                QuorateClient client = QuorateClient.of(nodes.address(1))) {
+            nodes.run("shards create low --application notebook");
+            nodes.run("shards create high --application notebook");
+            nodes.apply("routes: {book: {ranges: [{to: m, shard: low}, {from: m, shard: high}]}}\n");
+            TableClient book = TableClient.of(schema, Router.open(client, "book"));
+            book.call(new Forward("ann", new Note("zoe", 1, "first")));
+            book.call(new Forward("ann", new Note("zoe", 1, "second")));
+
+            awaitStatus(nodes, ExitCode.PARTLY, "messages_refused", "tables refused high");
+            assertThat(nodes.run("tables get book notes zoe 1")).contains("first");
+            assertThat(nodes.run("tables refused book")).contains("zoe/", "{\"Keep\":", "second", "already has a row");
+            assertThat(nodes.run("tables refused book --json")).contains("duplicate-key");
+            assertThat(nodes.run("tables refused book --resend")).contains("1 message sent again");
+            await().untilAsserted(
+                            () -> assertThat(nodes.run("tables list book")).contains("0 pending; 1 refused"));
+            nodes.expect(ExitCode.NOT_FOUND, "tables refused book zoe/0 --discard --yes");
+            nodes.expect(ExitCode.USAGE, "tables refused book --discard --json");
+            assertThat(nodes.run("tables refused book --discard --yes")).contains("1 message discarded");
+            awaitStatus(nodes, ExitCode.OK, "healthy");
+
+            nodes.run("backup create " + directory.resolve("place"));
+            assertThat(nodes.run("backup restore " + directory.resolve("place") + " --only low --as copy --json"))
+                    .contains("[copy] may exchange messages");
         }
     }
 }

@@ -104,6 +104,7 @@ final class ReservedRequests {
         List<Integer> foreign = new ArrayList<>();
         int inserted = 0;
         int present = 0;
+        Vacancy vacancy = new Vacancy(transaction, table.prefix);
         for (int i = 0; i < rows.size(); i++) {
             try {
                 R row = stored.rows().decode(rows.get(i));
@@ -111,7 +112,7 @@ final class ReservedRequests {
                 Bytes key = table.fields.keyOf(table.prefix, row);
                 if (!transaction.owns(RoutingKeys.of(key, table.prefix.length()))) {
                     foreign.add(i);
-                } else if (transaction.get(key).isPresent()) {
+                } else if (vacancy.isTaken(key)) {
                     present++;
                 } else {
                     stored.put(transaction, key, row, value);

@@ -13,6 +13,7 @@ import io.quorate.cli.command.support.OnCluster;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.route.Router;
+import io.quorate.tables.calls.MessageAdmin;
 import io.quorate.tables.rows.OutboxSummary;
 import io.quorate.tables.rows.Rows;
 import io.quorate.tables.rows.TableShards;
@@ -51,7 +52,8 @@ import picocli.CommandLine.Spec;
             TablesCommand.Scan.class,
             TablesCommand.Export.class,
             TablesCommand.Import.class,
-            TablesCallCommand.class
+            TablesCallCommand.class,
+            TablesRefusedCommand.class
         })
 public final class TablesCommand extends CommandGroup {
     /** Finds a route or a shard. */
@@ -114,17 +116,25 @@ public final class TablesCommand extends CommandGroup {
     /** Prints the catalog. */
     @Command(
             name = "list",
-            description =
-                    "Lists the tables with their keys, fields and indexes, and the pending events of each outbox.",
+            description = "Lists the tables with their keys, fields and indexes, and the pending events and messages.",
             footer = "  quorate tables list shop")
     static final class ListTables extends OnTables {
         /** The result, as JSON. */
-        record Tables(int version, boolean imports, List<TableSummary> tables, List<OutboxSummary> outboxes) {}
+        record Tables(
+                int version,
+                boolean imports,
+                List<TableSummary> tables,
+                List<OutboxSummary> outboxes,
+                Optional<MessageAdmin.Summary> messages) {}
 
         @Override
         ExitCode run(Rows rows) {
             Tables all = new Tables(
-                    rows.catalog().version(), rows.catalog().imports(), rows.tables(), rows.outboxes(Instant.now()));
+                    rows.catalog().version(),
+                    rows.catalog().imports(),
+                    rows.tables(),
+                    rows.outboxes(Instant.now()),
+                    new MessageAdmin(rows.shards(), rows.catalog()).summary(Instant.now()));
             List<String> lines = new ArrayList<>();
             lines.add("version " + all.version() + (all.imports() ? ", accepts imports" : ", accepts no imports"));
             for (TableSummary table : all.tables()) {
@@ -143,6 +153,10 @@ public final class TablesCommand extends CommandGroup {
                                 .map(age -> ", the oldest for at least " + age + " s")
                                 .orElse(""));
             }
+            all.messages()
+                    .ifPresent(it -> lines.add("messages: " + it.pending() + " pending"
+                            + (it.pending() > 0 ? ", the oldest for " + it.oldestAgeSeconds() + " s" : "") + "; "
+                            + it.refused() + " refused"));
             printResult(all, String.join(System.lineSeparator(), lines));
             return ExitCode.OK;
         }

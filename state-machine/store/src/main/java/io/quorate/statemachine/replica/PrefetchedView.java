@@ -1,11 +1,11 @@
 package io.quorate.statemachine.replica;
 
-import java.util.HashMap;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -90,7 +90,8 @@ final class PrefetchedView implements StateView {
         Optional<Bytes> read = seen.get(key);
         if (read == null) {
             read = stored.get(key);
-            if (seen.size() < MAX_SEEN && key.length() + read.orElse(Bytes.EMPTY).length() <= MAX_SEEN_BYTES) {
+            if (seen.size() < MAX_SEEN
+                    && key.length() + read.orElse(Bytes.EMPTY).length() <= MAX_SEEN_BYTES) {
                 seen.put(Bytes.wrap(key.toArray()), read); // The application may reuse its array.
             }
         }

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.concurrent.locks.StampedLock;
-import java.util.List;
 import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.StampedLock;
 import java.util.function.LongPredicate;
 import java.util.function.ToLongFunction;
 
@@ -79,7 +79,8 @@ final class RowCache implements AutoCloseable {
                 places[i] = holders[i].guessLocation(places[i]);
             }
             for (int i = 0; i < places.length; i++) {
-                sum += holders[i].touchRow(places[i], RowStripe.HEADER_BYTES + keys.get(i).length() + valueBytes);
+                sum += holders[i].touchRow(
+                        places[i], RowStripe.HEADER_BYTES + keys.get(i).length() + valueBytes);
             }
             touched = sum;
         } finally {

@@ -1,11 +1,11 @@
 package io.quorate.statemachine.rocksdb;
 
-import java.util.concurrent.locks.Lock;
 import io.quorate.wal.log.Bytes;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
 import java.util.function.LongPredicate;
 
 /**

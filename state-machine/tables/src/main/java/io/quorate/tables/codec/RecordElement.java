@@ -1,7 +1,7 @@
 package io.quorate.tables.codec;
 
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A record, as a tuple of its fields. Except in keys, trailing fields that hold their zero are left out, so appending a field does not change

@@ -61,6 +61,10 @@ public final class Rows {
         }
     }
 
+    public TableShards shards() {
+        return shards;
+    }
+
     public Catalog catalog() {
         return catalog;
     }
