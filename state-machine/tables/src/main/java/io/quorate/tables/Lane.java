@@ -1,8 +1,8 @@
 package io.quorate.tables;
 
-import static io.quorate.statemachine.app.MessageSender.Courier.RETRY_MILLIS;
+import static io.quorate.statemachine.route.MessageSender.Courier.RETRY_MILLIS;
 
-import io.quorate.statemachine.app.MessageSender.Network;
+import io.quorate.statemachine.route.MessageSender.Network;
 import io.quorate.tables.wire.Messages.Batch;
 import io.quorate.tables.wire.Messages.Cursor;
 import io.quorate.tables.wire.Messages.Deliver;
@@ -13,7 +13,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.RejectReason;
-import io.quorate.wal.retry.Backoff;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +23,8 @@ import java.util.function.Consumer;
  * under way at a time, and it begins with the first message after that.
  */
 final class Lane {
-    private static final Backoff PAUSE_MILLIS = new Backoff(RETRY_MILLIS, 2000);
+    /** The pause after a failure doubles this often. */
+    private static final int MAX_DOUBLINGS = 4;
 
     private record Sent(Batch batch, CompletableFuture<AppendOutcome> outcome) {}
 
@@ -108,7 +108,7 @@ final class Lane {
         } else {
             obstacle = receipt.obstacle();
             congested = receipt.congested();
-            retryAtMillis = nowMillis + PAUSE_MILLIS.pause(failures++);
+            retryAtMillis = nowMillis + (RETRY_MILLIS << Math.min(failures++, MAX_DOUBLINGS));
         }
         return false;
     }

@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.wire.Messages.Batch;
 import io.quorate.tables.wire.Messages.Collect;
 import io.quorate.tables.wire.Messages.Collected;
@@ -8,11 +9,11 @@ import io.quorate.tables.wire.Messages.Cursor;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Sorts the next pending messages by receiver. Cursors that lie close together share one scan of the queue. */
 final class MessageBatches {
@@ -26,7 +27,7 @@ final class MessageBatches {
     /** The batch of one cursor. */
     private static final class Filling {
         final Cursor cursor;
-        final OwnedKeys keys;
+        final Predicate<Bytes> keys;
         final List<Message> messages = new ArrayList<>();
         long bytes;
         boolean full;
@@ -34,7 +35,7 @@ final class MessageBatches {
 
         Filling(Cursor cursor) {
             this.cursor = cursor;
-            this.keys = OwnedKeys.decode(cursor.keys());
+            this.keys = MessageSender.decodeKeys(cursor.keys());
         }
 
         void offer(Message message) {
@@ -102,7 +103,7 @@ final class MessageBatches {
         scannedBytes += ENVELOPE_BYTES + message.request().length();
         Bytes routingKey = Handler.routingKeyOf(message.request());
         for (Filling filling : open) {
-            if (!filling.full && scanned.isAfter(filling.cursor.after()) && filling.keys.owns(routingKey)) {
+            if (!filling.full && scanned.isAfter(filling.cursor.after()) && filling.keys.test(routingKey)) {
                 filling.offer(message);
                 break;
             }

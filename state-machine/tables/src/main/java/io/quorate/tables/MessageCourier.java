@@ -1,6 +1,7 @@
 package io.quorate.tables;
 
-import io.quorate.statemachine.app.MessageSender;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.wire.Messages.Collect;
 import io.quorate.tables.wire.Messages.Collected;
 import io.quorate.tables.wire.Messages.Id;
@@ -9,7 +10,6 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,14 +33,14 @@ final class MessageCourier implements MessageSender.Courier {
     /** No more messages are read while this many wait for their deletion. */
     private static final int MAX_UNSETTLED = 8192;
 
-    private record Reading(List<Lane> lanes, CompletableFuture<MessageSender.Answer> answer) {}
+    private record Reading(List<Lane> lanes, CompletableFuture<QueryResult> answer) {}
 
     private record Settling(Settle command, CompletableFuture<AppendOutcome> outcome) {}
 
     private final ShardId sender;
     private final MessageSender.Network network;
     private final List<Id> handled = new ArrayList<>();
-    private Map<ShardId, OwnedKeys> receivers = Map.of();
+    private Map<ShardId, Bytes> receivers = Map.of();
     private List<Lane> lanes = List.of();
     private Optional<Reading> reading = Optional.empty();
     private Optional<Settling> settling = Optional.empty();
@@ -97,12 +97,12 @@ final class MessageCourier implements MessageSender.Courier {
     }
 
     /** All lanes begin again, because a message that one of them has passed over may now be its own. */
-    private void openLanes(Map<ShardId, OwnedKeys> now) {
+    private void openLanes(Map<ShardId, Bytes> now) {
         int bytes = Math.max(MIN_LANE_BYTES, Math.min(MAX_LANE_BYTES, ALL_LANES_BYTES / now.size()));
         receivers = now;
         reading = Optional.empty();
         lanes = now.entrySet().stream()
-                .map(receiver -> new Lane(receiver.getKey(), receiver.getValue().encode(), bytes))
+                .map(receiver -> new Lane(receiver.getKey(), receiver.getValue(), bytes))
                 .toList();
     }
 
@@ -120,7 +120,7 @@ final class MessageCourier implements MessageSender.Courier {
 
     private void finishRead(Reading read, long nowMillis) {
         reading = Optional.empty();
-        MessageSender.Answer answer;
+        QueryResult answer;
         try {
             answer = read.answer().join();
         } catch (CompletionException e) {

@@ -1,19 +1,20 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Predicate;
 
 /**
  * What a receiver remembers in order to recognize a repeat, while it applies one batch. A mark says that all messages of an origin for some
@@ -30,7 +31,7 @@ final class MessageMarks {
     private final StateTransaction transaction;
     private final Bytes keysOfBatch;
     private final Map<UUID, List<Mark>> stored = new HashMap<>();
-    private final Map<Bytes, OwnedKeys> decoded = new HashMap<>();
+    private final Map<Bytes, Predicate<Bytes>> decoded = new HashMap<>();
     private final Map<UUID, Id> reached = new LinkedHashMap<>();
 
     MessageMarks(StateTransaction transaction, Bytes keysOfBatch) {
@@ -52,7 +53,8 @@ final class MessageMarks {
     boolean isRepeat(Message message, Bytes routingKey) {
         for (Mark mark : of(message.origin())) {
             if (!message.id().isAfter(mark.last())
-                    && decoded.computeIfAbsent(mark.keys(), OwnedKeys::decode).owns(routingKey)) {
+                    && decoded.computeIfAbsent(mark.keys(), MessageSender::decodeKeys)
+                            .test(routingKey)) {
                 return true;
             }
         }

@@ -2,6 +2,7 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleReader;
@@ -11,7 +12,6 @@ import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.Settle;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -77,7 +77,7 @@ final class MessageQueue {
         }
         return (forwards || !head.get().reaches(2))
                 && stalled(view).stream()
-                        .noneMatch(keys -> OwnedKeys.decode(keys).owns(routingKey));
+                        .noneMatch(keys -> MessageSender.decodeKeys(keys).test(routingKey));
     }
 
     private static List<Bytes> stalled(StateView view) {

@@ -18,7 +18,7 @@ import java.util.random.RandomGenerator;
 final class MessageReceiver {
     /** Runs a handler as it runs for a client. */
     interface Handlers {
-        void run(Handler<?, ?> handler, Bytes encoded, Request<?> request, Invocation invocation);
+        void run(Handler<?, ?> handler, Bytes encoded, Request<?> request, CommandContext context);
     }
 
     private final Layout layout;
@@ -80,13 +80,13 @@ final class MessageReceiver {
         } catch (CodecException unknown) {
             return Optional.of(unknown.getMessage() + "; deploy the sender's build, and run 'quorate shards upgrade'");
         }
-        Invocation invocation = Invocation.ofMessage(entry, nextRevision, random);
+        CommandContext context = CommandContext.ofMessage(entry, nextRevision, random);
         transaction.keepChanges();
         try {
-            handlers.run(handler, encoded, request, invocation);
+            handlers.run(handler, encoded, request, context);
         } catch (Refusal refusal) {
             transaction.undoChanges();
-            if (invocation.isPassing(refusal)) {
+            if (context.isPassing(refusal)) {
                 congested = refusal.code().equals(Optional.of(Refusal.BACKLOG_FULL));
                 return Optional.of(refusal.getMessage());
             }

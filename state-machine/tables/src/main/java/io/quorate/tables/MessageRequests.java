@@ -3,15 +3,14 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.wal.log.Bytes;
-import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.List;
 
 /** Answers the requests of {@link Messages}. A bad one causes a {@link CodecException}. */
@@ -32,8 +31,8 @@ final class MessageRequests {
 
     private static void checkKeys(List<Bytes> encoded) {
         try {
-            encoded.forEach(OwnedKeys::decode);
-        } catch (CorruptFormatException | IllegalArgumentException e) {
+            encoded.forEach(MessageSender::decodeKeys);
+        } catch (IllegalArgumentException e) {
             throw new CodecException("the keys of a receiver are malformed");
         }
     }

@@ -2,9 +2,9 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
@@ -150,12 +150,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
                     request,
                     entry,
                     transaction,
-                    (handler, encoded, message, invocation) -> run(
+                    (handler, encoded, message, context) -> run(
                             layout,
                             handler,
                             message,
                             transaction,
-                            writes(layout, invocation, keyUse(handler, encoded, message))));
+                            writes(layout, context, keyUse(handler, encoded, message))));
         } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command);
             ReservedRequests.validate(layout, reserved);
@@ -170,11 +170,11 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 handler,
                 request,
                 transaction,
-                writes(layout, Invocation.of(entry), keyUse(handler, command, request)));
+                writes(layout, CommandContext.of(entry), keyUse(handler, command, request)));
     }
 
-    private Function<StateTransaction, Writes> writes(Layout layout, Invocation invocation, KeyUse keys) {
-        return state -> new Writes(layout, invocation, state, keys, emitTimes);
+    private Function<StateTransaction, Writes> writes(Layout layout, CommandContext context, KeyUse keys) {
+        return state -> new Writes(layout, context, state, keys, emitTimes);
     }
 
     private static Bytes run(

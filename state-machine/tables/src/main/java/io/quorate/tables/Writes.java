@@ -36,14 +36,14 @@ public final class Writes extends Reads {
     private final LogEntry entry;
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
-    private final Invocation invocation;
+    private final CommandContext context;
     private int events;
     private int messages;
 
-    Writes(Layout layout, Invocation invocation, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
+    Writes(Layout layout, CommandContext context, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
         super(layout, transaction, false, Optional.of(keys));
-        this.invocation = invocation;
-        this.entry = invocation.entry;
+        this.context = context;
+        this.entry = context.entry;
         this.emitTimes = emitTimes;
         this.transaction = transaction;
     }
@@ -163,7 +163,7 @@ public final class Writes extends Reads {
             throw passing(tooLow);
         }
         Optional<MessageQueue.Head> head = MessageQueue.head(transaction);
-        if (!MessageQueue.hasRoom(transaction, head, Handler.routingKeyOf(request), invocation.ofMessage)) {
+        if (!MessageQueue.hasRoom(transaction, head, Handler.routingKeyOf(request), context.ofMessage)) {
             throw passing(new Refusal(
                     Refusal.BACKLOG_FULL, "the shard has too many undelivered messages; see 'quorate status'"));
         }
@@ -181,12 +181,12 @@ public final class Writes extends Reads {
      * such an id by {@link #insert}. It jumps to a number near 2^51 after a restore, and after an import into a schema with an outbox.
      */
     public long revision() {
-        return invocation.revision(transaction);
+        return context.revision(transaction);
     }
 
     /** Returns a generator that gives the same numbers on every replica. They can be predicted, so they do not suit secrets. */
     public RandomGenerator random() {
-        return invocation.random();
+        return context.random();
     }
 
     @Override
@@ -211,7 +211,7 @@ public final class Writes extends Reads {
     private Refusal passing(Refusal refusal) {
         transaction.forgetKeyIfRefused();
         transaction.timers().repeatIfRefused(entry.timestampMillis() + UNREADY_DELAY_MILLIS);
-        invocation.notePassing(refusal);
+        context.notePassing(refusal);
         return refusal;
     }
 

@@ -1,11 +1,11 @@
 package io.quorate.tests.kit;
 
-import io.quorate.statemachine.app.MessageSender;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
  * @param appends commits a command in one of the receivers, which include the sender
  */
 record DrivenCourier(
-        DrivenReplica replica, Map<ShardId, OwnedKeys> shards, BiFunction<ShardId, Bytes, AppendOutcome> appends)
+        DrivenReplica replica, Map<ShardId, Bytes> shards, BiFunction<ShardId, Bytes, AppendOutcome> appends)
         implements MessageSender.Network {
 
     /**
@@ -46,7 +46,7 @@ record DrivenCourier(
     }
 
     @Override
-    public Optional<Map<ShardId, OwnedKeys>> receivers(boolean routed) {
+    public Optional<Map<ShardId, Bytes>> receivers(boolean routed) {
         return Optional.of(shards);
     }
 
@@ -56,8 +56,8 @@ record DrivenCourier(
     }
 
     @Override
-    public CompletableFuture<MessageSender.Answer> read(Bytes query) {
-        return CompletableFuture.completedFuture(new MessageSender.Answer(applied(), replica.query(query)));
+    public CompletableFuture<QueryResult> read(Bytes query) {
+        return CompletableFuture.completedFuture(new QueryResult(applied(), replica.query(query)));
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.quorate.tests.kit;
 
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.replica.ReplicaStateMachine;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.route.ShardSet;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
@@ -15,7 +15,6 @@ import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
-import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -67,10 +66,12 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
     /** Runs each shard's courier in turn, until a whole round has left all the queues as they were. */
     List<String> deliverMessages() {
         Map<ShardId, ShardDriver> drivers = new LinkedHashMap<>();
-        Map<ShardId, OwnedKeys> keys = new LinkedHashMap<>();
+        Map<ShardId, Bytes> keys = new LinkedHashMap<>();
         root.serving().forEach(driver -> {
             drivers.put(driver.shard(), driver);
-            keys.put(driver.shard(), driver.leader().replica().machine().ownedKeys());
+            keys.put(
+                    driver.shard(),
+                    driver.leader().replica().machine().ownedKeys().encode());
         });
         for (int round = 0; round < MAX_ROUNDS; round++) {
             List<String> obstacles = new ArrayList<>();

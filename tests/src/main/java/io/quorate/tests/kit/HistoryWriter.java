@@ -1,8 +1,8 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.replica.StoredMigration;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.HashRing;
 import io.quorate.wal.apply.BatchSequencer;
@@ -198,8 +198,8 @@ final class HistoryWriter {
     private void deliverMessages() {
         DrivenReplica replica = leader.replica();
         if (((GuardedApplication) replica.application()).unguarded() instanceof MessageSender sender) {
-            Map<ShardId, OwnedKeys> self =
-                    Map.of(Subject.SHARD, replica.machine().ownedKeys());
+            Map<ShardId, Bytes> self =
+                    Map.of(Subject.SHARD, replica.machine().ownedKeys().encode());
             // The steps follow from the history, so that an application without messages gets the same one from each
             // seed.
             new DrivenCourier(replica, self, (shard, command) -> {

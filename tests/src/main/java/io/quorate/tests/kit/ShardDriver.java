@@ -351,12 +351,12 @@ public final class ShardDriver implements AutoCloseable {
 
     /** Splits the shard by ranges into {@code NAME-a} and {@code NAME-b}. The boundary is the first key of the second half. */
     public List<ShardDriver> splitAt(String boundary) {
-        return split(Divisions.at(shard(), boundary));
+        return split(DriverSplits.at(shard(), boundary));
     }
 
     /** Splits the shard by the hashes of its keys into {@code NAME-a} and {@code NAME-b}. */
     public List<ShardDriver> split() {
-        return split(Divisions.byHash(shard(), leader.replica().machine().ownedKeys()));
+        return split(DriverSplits.byHash(shard(), leader.replica().machine().ownedKeys()));
     }
 
     /**
@@ -369,7 +369,7 @@ public final class ShardDriver implements AutoCloseable {
      */
     public List<ShardDriver> split(Route division) {
         checkServing();
-        Divisions.check(shard(), division);
+        DriverSplits.check(shard(), division);
         List<ShardDriver> made =
                 division.shards().stream().map(name -> openHalf(name, division)).toList();
         split = true;

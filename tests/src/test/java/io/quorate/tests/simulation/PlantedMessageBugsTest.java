@@ -21,8 +21,8 @@ class PlantedMessageBugsTest {
         A_MARK_COVERS_ALL_KEYS(
                 "aKeyThatMovesToAnotherReceiverGetsItsOlderMessages",
                 "MessageMarks",
-                "decoded.computeIfAbsent(mark.keys(), OwnedKeys::decode)",
-                "OwnedKeys.ALL");
+                "computeIfAbsent(mark.keys(), MessageSender::decodeKeys)",
+                "computeIfAbsent(mark.keys(), any -> key -> true)");
 
         private final String test;
         private final Patch patch;

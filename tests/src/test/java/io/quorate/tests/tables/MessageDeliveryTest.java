@@ -2,7 +2,8 @@ package io.quorate.tests.tables;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.quorate.statemachine.app.MessageSender;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.TableClient;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Mail.Letter;
@@ -70,9 +71,11 @@ class MessageDeliveryTest {
             }
 
             @Override
-            public Optional<Map<ShardId, OwnedKeys>> receivers(boolean routed) {
-                Map<ShardId, OwnedKeys> shares = new LinkedHashMap<>();
-                route.shards().forEach(receiver -> shares.put(receiver, OwnedKeys.shareOf(route, receiver)));
+            public Optional<Map<ShardId, Bytes>> receivers(boolean routed) {
+                Map<ShardId, Bytes> shares = new LinkedHashMap<>();
+                route.shards()
+                        .forEach(receiver -> shares.put(
+                                receiver, OwnedKeys.shareOf(route, receiver).encode()));
                 return Optional.of(shares);
             }
 
@@ -82,9 +85,9 @@ class MessageDeliveryTest {
             }
 
             @Override
-            public CompletableFuture<MessageSender.Answer> read(Bytes query) {
-                return CompletableFuture.completedFuture(new MessageSender.Answer(
-                        new Lsn(nowMillis), serving.get(shard).query(query)));
+            public CompletableFuture<QueryResult> read(Bytes query) {
+                return CompletableFuture.completedFuture(
+                        new QueryResult(new Lsn(nowMillis), serving.get(shard).query(query)));
             }
 
             @Override

@@ -1,8 +1,9 @@
 package io.quorate.statemachine.messages;
 
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.host.QueryResult;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.apply.ReplicaFeed;
@@ -39,7 +40,7 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     private volatile long publishedLsn;
     private Optional<Long> firstAskedNanos = Optional.empty();
     private Optional<KnownRoutes.Reading> seen = Optional.empty();
-    private Optional<Map<ShardId, OwnedKeys>> receivers = Optional.empty();
+    private Optional<Map<ShardId, Bytes>> receivers = Optional.empty();
     private Optional<String> routeProblem = Optional.empty();
     private volatile List<String> obstacles = List.of();
 
@@ -82,7 +83,7 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     }
 
     @Override
-    public Optional<Map<ShardId, OwnedKeys>> receivers(boolean routed) {
+    public Optional<Map<ShardId, Bytes>> receivers(boolean routed) {
         hasPending = true;
         long asked = firstAskedNanos.orElseGet(System::nanoTime);
         firstAskedNanos = Optional.of(asked);
@@ -112,8 +113,11 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
             routeProblem = Optional.of("it is in several routes that divide the keys differently; remove all but one");
             return;
         }
-        Map<ShardId, OwnedKeys> shares = new LinkedHashMap<>();
-        own.get(0).shards().forEach(receiver -> shares.put(receiver, OwnedKeys.shareOf(own.get(0), receiver)));
+        Map<ShardId, Bytes> shares = new LinkedHashMap<>();
+        own.get(0)
+                .shards()
+                .forEach(receiver -> shares.put(
+                        receiver, OwnedKeys.shareOf(own.get(0), receiver).encode()));
         receivers = Optional.of(shares);
         routeProblem =
                 Optional.of("it is in no route, so it sends only to itself").filter(any -> !reading.has(shard));
@@ -126,10 +130,10 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
 
     /** Any committed state will do. A message waits for the synchronous standbys, so that a promotion cannot undo its sending. */
     @Override
-    public CompletableFuture<MessageSender.Answer> read(Bytes query) {
+    public CompletableFuture<QueryResult> read(Bytes query) {
         return waking(replica.query(query, ReadConsistency.EVENTUAL, TIMEOUT).thenCompose(answer -> replica.shipping()
                 .awaitStandbys(answer.applied(), TIMEOUT)
-                .thenApply(done -> new MessageSender.Answer(answer.applied(), answer.value()))));
+                .thenApply(done -> answer)));
     }
 
     @Override

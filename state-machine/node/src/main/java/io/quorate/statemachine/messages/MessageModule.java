@@ -1,12 +1,12 @@
 package io.quorate.statemachine.messages;
 
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.concurrent.PeriodicWork;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.node.ops.ModuleContext;
 import io.quorate.statemachine.node.ops.NodeModule;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.engine.ThreadOwner.Stop;
 import io.quorate.wal.log.Ordering;

@@ -1,10 +1,10 @@
 package io.quorate.statemachine.host;
 
 import io.quorate.statemachine.app.Inspectable;
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.LogEntry;

@@ -1,7 +1,6 @@
 package io.quorate.statemachine.shard.standby;
 
 import io.quorate.statemachine.app.Inspectable;
-import io.quorate.statemachine.app.MessageSender;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.host.ShardShipping.PrimaryNews;
@@ -9,6 +8,7 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredTimers;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.health.ShardMetrics;

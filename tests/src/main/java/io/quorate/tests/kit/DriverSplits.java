@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The routes by which a {@link ShardDriver} is split into {@code NAME-a} and {@code NAME-b}. */
-final class Divisions {
-    private Divisions() {}
+final class DriverSplits {
+    private DriverSplits() {}
 
     static Route at(ShardId shard, String boundary) {
         if (boundary.isEmpty()) {

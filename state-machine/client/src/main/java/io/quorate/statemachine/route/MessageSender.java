@@ -1,34 +1,34 @@
-package io.quorate.statemachine.app;
+package io.quorate.statemachine.route;
 
+import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.CorruptFormatException;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.OwnedKeys;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 
-/** An {@link Application} whose state holds commands for other shards. Its leader, or the test kit, runs a courier. API: internal. */
+/** An application whose state holds commands for other shards of its route, as one of tables does. Its leader, or the test kit, runs a courier. */
 public interface MessageSender {
-    /** The answer to a query, and the last entry of the state that has given it. */
-    record Answer(Lsn applied, Bytes value) {}
-
     /** How a courier reaches the shards. No method blocks, and the host takes another step after a future has completed. */
     interface Network {
         /**
-         * Returns the keys of each shard that the sender can reach; empty while that is unknown.
+         * Returns the {@linkplain MessageSender#decodeKeys encoded keys} of each shard that the sender can reach; empty while that is unknown.
          *
          * @param routed true if the state has been one of several shards, so that it must not take all keys for its own while it has no route
          */
-        Optional<Map<ShardId, OwnedKeys>> receivers(boolean routed);
+        Optional<Map<ShardId, Bytes>> receivers(boolean routed);
 
         /** Says that a receiver has not taken a message, so that the host reads the route again. */
         void refreshReceivers();
 
         /** Asks the sender's state. Its synchronous standbys have all that the answer shows. */
-        CompletableFuture<Answer> read(Bytes query);
+        CompletableFuture<QueryResult> read(Bytes query);
 
         CompletableFuture<AppendOutcome> append(ShardId shard, Bytes command);
     }
@@ -57,4 +57,17 @@ public interface MessageSender {
     }
 
     Courier courier(ShardId sender, Network network);
+
+    /**
+     * Returns the test for the keys of a receiver. Their encoding may be logged and stored.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    static Predicate<Bytes> decodeKeys(Bytes encoded) {
+        try {
+            return OwnedKeys.decode(encoded)::owns;
+        } catch (CorruptFormatException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
 }

@@ -5,27 +5,27 @@ import io.quorate.wal.log.LogEntry;
 import java.util.random.RandomGenerator;
 
 /** One run of a command's handler. A client's command and a timer have their entry to themselves, and the messages of a batch share one. */
-final class Invocation {
+final class CommandContext {
     final LogEntry entry;
     final boolean ofMessage;
     private long revision;
     private RandomGenerator random;
     private Refusal passing;
 
-    private Invocation(LogEntry entry, boolean ofMessage) {
+    private CommandContext(LogEntry entry, boolean ofMessage) {
         this.entry = entry;
         this.ofMessage = ofMessage;
     }
 
-    static Invocation of(LogEntry entry) {
-        return new Invocation(entry, false);
+    static CommandContext of(LogEntry entry) {
+        return new CommandContext(entry, false);
     }
 
-    static Invocation ofMessage(LogEntry entry, long revision, RandomGenerator random) {
-        Invocation invocation = new Invocation(entry, true);
-        invocation.revision = revision;
-        invocation.random = random;
-        return invocation;
+    static CommandContext ofMessage(LogEntry entry, long revision, RandomGenerator random) {
+        CommandContext context = new CommandContext(entry, true);
+        context.revision = revision;
+        context.random = random;
+        return context;
     }
 
     long revision(StateTransaction transaction) {
