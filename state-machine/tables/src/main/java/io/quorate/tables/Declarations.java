@@ -21,11 +21,12 @@ record Declarations(
         Map<Outbox<?>, Integer> outboxes,
         List<Handler.Declaration<?, ?>> requests,
         int importsSince,
+        List<Backfill.Declaration<?>> backfills,
         Map<String, Integer> options) {
 
     Declarations lenient() {
         return new Declarations(
-                name, codecs.lenient(), tables, indexes, dropped, outboxes, requests, importsSince, options);
+                name, codecs.lenient(), tables, indexes, dropped, outboxes, requests, importsSince, backfills, options);
     }
 
     boolean hasIndex(Index<?> index, int version) {

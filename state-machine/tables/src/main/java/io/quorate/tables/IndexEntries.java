@@ -80,7 +80,7 @@ final class IndexEntries {
     }
 
     /** Shows strings, numbers and UUIDs as text, and the rare other values as the hexadecimal form of their element. */
-    private static String text(Bytes tuple) {
+    static String text(Bytes tuple) {
         StringJoiner values = new StringJoiner(", ", "(", ")");
         for (TupleReader in = new TupleReader(tuple); in.hasNext(); ) {
             int start = in.position();

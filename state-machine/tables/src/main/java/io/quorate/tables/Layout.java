@@ -76,7 +76,7 @@ final class Layout {
         return declared.codecs().at(Math.max(since, version));
     }
 
-    @SuppressWarnings("unchecked") // An index has the row type of its table.
+    @SuppressWarnings("unchecked") // An index or a backfill has the row type of its table.
     private <R extends Record> StoredTable<R> bind(Table<?, R> table, int since, boolean timers) {
         Codec<R> rows = codecs(since).of(table.rowType);
         List<Index<R>> own = indexes.stream()
@@ -85,7 +85,16 @@ final class Layout {
                 .toList();
         checkFields(table, table.fields, rows, table.rowType);
         own.forEach(index -> checkFields(index, index.fields, rows, table.rowType));
-        return new StoredTable<>(table, rows, own, since <= version, timers);
+        List<Backfill<R>> backfills = declared.backfills().stream()
+                .filter(backfill -> backfill.table() == table && backfill.version() <= version)
+                .map(backfill -> new Backfill<>(
+                        (Backfill.Declaration<R>) backfill,
+                        declared.codecs().at(backfill.version()).of(table.rowType),
+                        own.stream()
+                                .filter(index -> declared.indexes().get(index) < backfill.version())
+                                .toList()))
+                .toList();
+        return new StoredTable<>(table, rows, own, since <= version, timers, backfills);
     }
 
     private void checkFields(Object part, KeyFields<?> fields, Codec<?> rows, Class<?> rowType) {
@@ -119,6 +128,14 @@ final class Layout {
     /** The indexes of this version, by name. */
     List<Index<?>> indexes() {
         return indexes;
+    }
+
+    /** The tables that have a backfill up to this version, by name. */
+    List<StoredTable<?>> backfilled() {
+        return tables.values().stream()
+                .filter(stored -> !stored.backfills().isEmpty())
+                .sorted(Comparator.comparing(stored -> stored.table().name()))
+                .toList();
     }
 
     boolean has(Index<?> index) {

@@ -4,10 +4,13 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
- * Brings the indexes from one version to a later one. A new index is first maintained by writes, then filled in steps, and only then read.
+ * Brings the rows and indexes from one version to a later one. A new index is first maintained by writes, then filled in steps, and only then read.
  * Its position is in the store, so a build continues after a crash, after a further raise, and in both halves of a split.
  */
 final class Migration {
@@ -20,6 +23,12 @@ final class Migration {
                 transaction.deleteRange(index.unreadyKey, Optional.of(TupleWriter.endOf(index.unreadyKey)));
             }
         }
+        for (StoredTable<?> stored : to.backfilled()) {
+            Table<?, ?> table = stored.table();
+            if (stored.latestBackfill().orElseThrow().version() > from.version()) {
+                transaction.put(StoreKeys.backfill(table.name()), table.prefix);
+            }
+        }
         for (Index<?> index : to.indexes()) {
             if (!from.catalog().indexes().contains(index.info())
                     && IndexEntries.hasAtLeast(transaction, index.table.prefix, 1)) {
@@ -28,30 +37,47 @@ final class Migration {
         }
     }
 
-    /** Fills a part of the first unfinished index. Returns where it began, or empty if all indexes were complete. */
+    /** Does a part of the first unfinished backfill or index. Returns where it began, or empty if all were complete. */
     static Optional<Bytes> step(Layout layout, StateTransaction transaction) {
-        for (Index<?> index : layout.indexes()) {
-            Optional<Bytes> position = transaction.get(index.unreadyKey);
-            if (position.isPresent()) {
-                fill(layout, index, position.get(), transaction);
-                return Optional.of(StoreKeys.join(index.unreadyKey, position.get()));
+        List<Job> jobs = new ArrayList<>();
+        layout.backfilled().forEach(stored -> jobs.add(backfill(stored, transaction)));
+        layout.indexes().forEach(index -> jobs.add(fill(layout, index, transaction)));
+        for (Job job : jobs) {
+            Optional<Bytes> began = job.step(transaction);
+            if (began.isPresent()) {
+                return began;
             }
         }
         return Optional.empty();
     }
 
-    /** It adds the rows of other shards too, because a trim can be given up, and the rows that it has left then count again. */
-    private static <R extends Record> void fill(
-            Layout layout, Index<R> index, Bytes position, StateTransaction transaction) {
+    private static <R extends Record> Job backfill(StoredTable<R> stored, StateTransaction transaction) {
+        Backfill<R> latest = stored.latestBackfill().orElseThrow();
+        return new Job(StoreKeys.backfill(stored.table().name()), stored.table(), row -> {
+            if (latest.isDue(row.row())) {
+                stored.rewrite(transaction, row.key(), row.row(), true);
+            }
+        });
+    }
+
+    private static <R extends Record> Job fill(Layout layout, Index<R> index, StateTransaction transaction) {
         StoredTable<R> stored = layout.table(index.table);
-        StepRows step = StepRows.read(transaction, position, TupleWriter.endOf(index.table.prefix));
-        for (RawRow row : step.rows()) {
-            Bytes rowKey = StoreKeys.tail(row.key(), index.table.prefix.length());
-            index.groupOf(stored.decode(row.row()))
-                    .ifPresent(group -> IndexEntries.backfill(transaction, index, group, rowKey));
+        return new Job(
+                index.unreadyKey, index.table, row -> stored.addToIndex(transaction, index, row.key(), row.row()));
+    }
+
+    /** A pass over a table. It takes the rows of other shards too, because a trim can be given up, and the rows that it has left then count again. */
+    private record Job(Bytes positionKey, Table<?, ?> table, Consumer<RawRow> action) {
+        Optional<Bytes> step(StateTransaction transaction) {
+            Optional<Bytes> position = transaction.get(positionKey);
+            if (position.isPresent()) {
+                StepRows step = StepRows.read(transaction, position.get(), TupleWriter.endOf(table.prefix));
+                step.rows().forEach(action);
+                step.next()
+                        .ifPresentOrElse(
+                                next -> transaction.put(positionKey, next), () -> transaction.delete(positionKey));
+            }
+            return position.map(began -> StoreKeys.join(positionKey, began));
         }
-        step.next()
-                .ifPresentOrElse(
-                        next -> transaction.put(index.unreadyKey, next), () -> transaction.delete(index.unreadyKey));
     }
 }

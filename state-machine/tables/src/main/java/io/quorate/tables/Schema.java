@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.BinaryOperator;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -190,6 +191,7 @@ public final class Schema {
         private final Map<Index<?>, Integer> dropped = new HashMap<>();
         private final Map<Outbox<?>, Integer> outboxes = new HashMap<>();
         private final List<Handler.Declaration<?, ?>> requests = new ArrayList<>();
+        private final List<Backfill.Declaration<?>> backfills = new ArrayList<>();
         private final Map<String, Integer> options = new HashMap<>();
         private Codecs codecs = Codecs.NEWEST;
         private int version = 1;
@@ -262,6 +264,29 @@ public final class Schema {
         public Builder added(Class<?> type, String... members) {
             check(version > 1, "added(" + type.getSimpleName() + ", ...) must follow the version that adds it");
             codecs = codecs.added(version, type, members);
+            return this;
+        }
+
+        /**
+         * Applies a function once to each row that a shard has stored before this version, as to compute a field that it adds. The shard does
+         * that in steps after the upgrade, and until then at each read, so no request or export sees a row without it. Rows that are written or
+         * imported at this version are left as they are. Keep the function in all later builds.
+         *
+         * <p>It must depend only on its row, and keep the key and the fields of older indexes; to change those fields, replace the index in this
+         * version. Otherwise, or if it throws, the replica halts until a build corrects it. {@code quorate status} looks for such a row
+         * before the upgrade.
+         *
+         * <p>The steps also store what the row's constructor changes, so {@code row -> row} is enough after that has gained a rule. A row
+         * moves to its new key if that is free and in the same shard, and the schema has no timers.
+         */
+        public <R extends Record> Builder backfill(Table<?, R> table, UnaryOperator<R> function) {
+            check(
+                    tables.getOrDefault(table, version) < version,
+                    "version " + (version - 1) + " has no " + table + " to backfill");
+            Backfill.Declaration<R> backfill =
+                    new Backfill.Declaration<>(table, version, Objects.requireNonNull(function, "function"));
+            options.put(named(backfill.option()), version);
+            backfills.add(backfill);
             return this;
         }
 
@@ -365,6 +390,7 @@ public final class Schema {
                     Map.copyOf(outboxes),
                     List.copyOf(requests),
                     importsSince,
+                    List.copyOf(backfills),
                     Map.copyOf(options));
             return new Schema(declared, oldestVersion, version);
         }

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
  * (0, "messages")                              the origin and the size of the {@link MessageQueue}
  * (0, "stalled")                               the keys of the receivers that take no messages
+ * (0, "backfill", table)                       while a backfill runs: the key of the next row to compute
  * (0, "unready", index)                        while the index is built: the key of the next row to add
  * (0, "unready", index, values...)             no bytes; several rows have these values of a unique index
  * (1, table, key fields...)                    the row. The key is also the id of the row's timer
@@ -50,6 +51,10 @@ final class StoreKeys {
 
     static Bytes unready(String index) {
         return new TupleWriter().integer(0).string("unready").string(index).toBytes();
+    }
+
+    static Bytes backfill(String table) {
+        return new TupleWriter().integer(0).string("backfill").string(table).toBytes();
     }
 
     static String checkedName(String name) {

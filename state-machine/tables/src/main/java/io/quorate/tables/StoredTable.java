@@ -1,8 +1,10 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
@@ -15,9 +17,15 @@ import java.util.stream.Stream;
  *
  * @param exists false if a later version adds the table, which is then empty
  * @param timers whether the version has any timer
+ * @param backfills those up to this version, the oldest first
  */
 record StoredTable<R extends Record>(
-        Table<?, R> table, Codec<R> rows, List<Index<R>> indexes, boolean exists, boolean timers) {
+        Table<?, R> table,
+        Codec<R> rows,
+        List<Index<R>> indexes,
+        boolean exists,
+        boolean timers,
+        List<Backfill<R>> backfills) {
 
     Bytes encode(R row) {
         try {
@@ -27,8 +35,30 @@ record StoredTable<R extends Record>(
         }
     }
 
-    /** A failure here is not a refusal, because a replica with another build may be able to read the row. */
     R decode(Bytes value) {
+        return decodeFields(computed(value));
+    }
+
+    /** Returns the fields of a stored row, after the backfills that it still needs. */
+    Bytes computed(Bytes value) {
+        if (backfills.isEmpty()) {
+            return value;
+        }
+        Bytes fields = Backfill.fieldsOf(value);
+        for (Backfill<R> backfill : backfills) {
+            if (backfill.isDue(value)) {
+                fields = backfill.apply(decodeFields(fields));
+            }
+        }
+        return fields;
+    }
+
+    Optional<Backfill<R>> latestBackfill() {
+        return backfills.isEmpty() ? Optional.empty() : Optional.of(backfills.get(backfills.size() - 1));
+    }
+
+    /** A failure here is not a refusal, because a replica with another build may be able to read the row. */
+    private R decodeFields(Bytes value) {
         try {
             return rows.decode(value);
         } catch (CodecException e) {
@@ -48,12 +78,88 @@ record StoredTable<R extends Record>(
         if (!indexes.isEmpty()) {
             reindex(transaction, key, row);
         }
-        transaction.put(key, value);
+        transaction.put(key, latestBackfill().map(latest -> latest.stamp(value)).orElse(value));
     }
 
-    /** Release 0.7 assumes that no constructor changes a value, and its replicas must write the same rows. */
-    private static boolean distrustsConstructors(StateTransaction transaction) {
-        return transaction.featureLevel() >= VersionSupport.OUTCOMES;
+    /**
+     * Stores a row as it is read, and its entries accordingly. If a write of it would be refused, as for a duplicate, it keeps its bytes: reads
+     * still compute it, and {@link RowCheck} reports it if they cannot find it.
+     *
+     * @param mayMove whether the row goes to the key that its constructor now gives it, if that is free
+     */
+    void rewrite(StateTransaction transaction, Bytes key, Bytes value, boolean mayMove) {
+        R row = decode(value);
+        Bytes newKey = table.fields.keyOf(table.prefix, row);
+        if (newKey.equals(key)) {
+            tryPut(transaction, key, row);
+        } else if (mayMove && canMove(transaction, key, newKey)) {
+            // The old entries go first, because a unique index would take them for those of a duplicate.
+            Bytes rowKey = StoreKeys.tail(key, table.prefix.length());
+            List<Runnable> undo = new ArrayList<>();
+            for (Index<R> index : indexes) {
+                storedGroupOfEntry(transaction, index, row, value, rowKey).ifPresent(group -> {
+                    IndexEntries.remove(transaction, index, group, rowKey);
+                    undo.add(() -> IndexEntries.backfill(transaction, index, group, rowKey));
+                });
+            }
+            if (tryPut(transaction, newKey, row)) {
+                transaction.delete(key);
+            } else {
+                undo.forEach(Runnable::run);
+            }
+        }
+    }
+
+    /** A timer has its row's key as its id, and can be neither read nor renamed. */
+    private boolean canMove(StateView view, Bytes from, Bytes to) {
+        return !timers
+                && view.owns(RoutingKeys.of(from, table.prefix.length()))
+                && view.owns(RoutingKeys.of(to, table.prefix.length()))
+                && view.get(to).isEmpty();
+    }
+
+    private boolean tryPut(StateTransaction transaction, Bytes key, R row) {
+        try {
+            put(transaction, key, row, encode(row));
+            return true;
+        } catch (Refusal refused) {
+            return false;
+        }
+    }
+
+    /** Adds an older row to a new index. Its bytes then have the values of its entry, so that any later constructor finds that. */
+    void addToIndex(StateTransaction transaction, Index<R> index, Bytes key, Bytes value) {
+        R row = decode(value);
+        if (distrustsConstructors(transaction)
+                && !index.fields.keyOf(index.prefix, row).equals(index.storedGroupOf(Backfill.fieldsOf(value)))) {
+            rewrite(transaction, key, value, false);
+        }
+        index.groupOf(row)
+                .ifPresent(group ->
+                        IndexEntries.backfill(transaction, index, group, StoreKeys.tail(key, table.prefix.length())));
+    }
+
+    /** Returns why a stored row is not found by the values that it has when it is read. */
+    Optional<String> misplacement(StateView view, Bytes key, Bytes value) {
+        R row = decode(value);
+        if (!table.fields.keyOf(table.prefix, row).equals(key)) {
+            return Optional.of("the constructor of " + table.rowType.getSimpleName() + " changes its key");
+        } else if (!table.canName(key)) {
+            return Optional.of("the constructor of " + table.keyType.getSimpleName() + " changes or rejects its key");
+        }
+        Bytes rowKey = StoreKeys.tail(key, table.prefix.length());
+        return indexes.stream()
+                .filter(index ->
+                        !storedGroupOfEntry(view, index, row, value, rowKey).equals(index.groupOf(row)))
+                .filter(index -> view.get(index.unreadyKey).isEmpty())
+                .findFirst()
+                .map(index ->
+                        "the constructor of " + table.rowType.getSimpleName() + " changes its fields in " + index);
+    }
+
+    /** Release 0.7 assumes that no constructor changes a value, and its replicas must write the same rows. It has no backfills. */
+    private boolean distrustsConstructors(StateTransaction transaction) {
+        return transaction.featureLevel() >= VersionSupport.OUTCOMES || !backfills.isEmpty();
     }
 
     /** A constructor runs again at each read. It may normalize a value, but a second run must not change a key. */
@@ -87,16 +193,19 @@ record StoredTable<R extends Record>(
     /** Returns the group in which a stored row has its entry. An earlier build's constructor may have left values that this one changes. */
     private Optional<Bytes> groupOfEntry(
             StateTransaction transaction, Index<R> index, R row, Bytes value, Bytes rowKey) {
+        return distrustsConstructors(transaction)
+                ? storedGroupOfEntry(transaction, index, row, value, rowKey)
+                : index.groupOf(row);
+    }
+
+    private Optional<Bytes> storedGroupOfEntry(StateView view, Index<R> index, R row, Bytes value, Bytes rowKey) {
         Optional<Bytes> group = index.groupOf(row);
-        if (!distrustsConstructors(transaction)) {
-            return group;
-        }
-        Bytes stored = index.storedGroupOf(value);
+        Bytes stored = index.storedGroupOf(Backfill.fieldsOf(value));
         if (group.equals(Optional.of(stored))) {
             return group;
         }
         return Stream.concat(Stream.of(stored), group.stream())
-                .filter(each -> transaction.get(StoreKeys.join(each, rowKey)).isPresent())
+                .filter(each -> view.get(StoreKeys.join(each, rowKey)).isPresent())
                 .findFirst();
     }
 

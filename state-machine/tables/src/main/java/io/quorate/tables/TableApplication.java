@@ -55,6 +55,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
 
     private final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
+    private final RowCheck rowCheck = new RowCheck();
     private volatile Optional<Consumer<String>> unnamedKeys = Optional.empty();
 
     public TableApplication(Schema schema) {
@@ -204,7 +205,9 @@ public class TableApplication implements Application, Inspectable, MessageSender
                         .filter(index -> !index.duplicates().isEmpty())
                         .map(Reserved.UnreadyIndex::name)
                         .toList(),
-                MessageRequests.counts(layout, view));
+                MessageRequests.counts(layout, view),
+                rowCheck.advance(layout, schema.newest(), view),
+                rowCheck.hasMore());
     }
 
     @Override
@@ -247,7 +250,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
             return MessageRequests.query(layout, Messages.decode(query).orElseThrow(), view);
         } else if (query.startsWith(Reserved.MARK)) {
             try {
-                return ReservedRequests.query(layout, Reserved.decode(query), view, emitTimes);
+                return ReservedRequests.query(layout, Reserved.decode(query), ComputedRows.of(layout, view), emitTimes);
             } catch (Refusal refusal) {
                 throw new IllegalArgumentException(refusal.getMessage(), refusal);
             }
@@ -351,7 +354,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return OptionalInt.of(1);
     }
 
-    /** Stores the new version's catalog, and builds its new indexes. */
+    /** Stores the new version's catalog, runs its backfills, and builds its new indexes. */
     @Override
     public final Optional<Bytes> migrate(LogEntry entry, Bytes from, StateTransaction transaction) {
         return Migration.step(StoredCatalog.update(schema, transaction), transaction);

@@ -1,6 +1,7 @@
 package io.quorate.tests.kit;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.own.StatefulApplication;
 import io.quorate.statemachine.replica.EntryJournal;
@@ -72,6 +73,7 @@ final class DrivenReplica implements AutoCloseable {
     private final Path directory;
     private final AtomicLong ownsCalls = new AtomicLong();
     private Application application;
+    private Application unwrapped;
 
     /** Names the keys of requests. For an own state, {@link #application} is only what the state machine needs of it. */
     private Application namer;
@@ -111,6 +113,7 @@ final class DrivenReplica implements AutoCloseable {
         open = true;
         application = site.wrapper().apply(OwnStores.bind(instance, store));
         namer = site.wrapper().apply(instance);
+        unwrapped = instance;
         machine = new ReplicaStateMachine(
                 store, application, SessionLimits.FEATURE_LEVEL_1, beginning, EntryVerdicts.NONE, EntryJournal.NONE);
         machine.checkVersions();
@@ -150,6 +153,13 @@ final class DrivenReplica implements AutoCloseable {
                 store.view(Keyspace.USER));
         return application.query(
                 query, KvOwnership.appliesTo(application.name()) ? KvOwnership.view(owned, rows) : rows);
+    }
+
+    /** Describes a stored row that the build cannot find or read, if it can tell. */
+    Optional<String> badRow() {
+        return unwrapped instanceof Inspectable inspectable
+                ? inspectable.inspect(store.view(Keyspace.USER)).badRow()
+                : Optional.empty();
     }
 
     /** Returns how often queries have asked whether the shard owns a key. */

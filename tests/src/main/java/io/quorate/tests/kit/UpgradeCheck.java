@@ -175,7 +175,12 @@ final class UpgradeCheck {
                 DrivenLeader leader =
                         new DrivenLeader(replica, replica.machine().position().clusterTimeMillis());
                 BrokenRule.applying(replica, () -> command.isEmpty() ? List.of() : leader.commit(command));
-                return difference;
+                return replica.badRow()
+                        .map(problem -> new BrokenRule(
+                                Finding.BUILDS_DIFFER,
+                                difference.getMessage() + System.lineSeparator()
+                                        + "  in the new build, on the old one's state, " + problem))
+                        .orElse(difference);
             } catch (BrokenRule objection) {
                 return new BrokenRule(
                         Finding.BUILDS_DIFFER,

@@ -31,8 +31,18 @@ public interface Inspectable {
         }
     }
 
-    /** What waits for an operator in a state: a backlog for each outbox, the unique indexes that duplicates keep unready, and messages. */
-    record Report(List<Backlog> backlogs, List<String> blockedIndexes, MessageCounts messages) {}
+    /**
+     * What waits for an operator in a state: a backlog for each outbox, the unique indexes that duplicates keep unready, and messages.
+     *
+     * @param badRow describes a stored row that this build cannot find, read or upgrade
+     * @param partial true if a further call would check more rows of the same state
+     */
+    record Report(
+            List<Backlog> backlogs,
+            List<String> blockedIndexes,
+            MessageCounts messages,
+            Optional<String> badRow,
+            boolean partial) {}
 
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);

@@ -111,6 +111,7 @@ public record ClusterFinding(
         INDEX_UNREADY(Severity.WARNING),
         MESSAGES_PENDING(Severity.WARNING),
         MESSAGES_REFUSED(Severity.WARNING),
+        ROW_INCOMPATIBLE(Severity.WARNING),
         SHARD_CREATING(Severity.WARNING),
         SHARD_AT_RISK(Severity.WARNING),
         NO_ROOM_FOR_COPY(Severity.NOTICE),

@@ -315,6 +315,12 @@ final class DefaultActions {
             case MESSAGES_PENDING -> List.of(WAIT.explained("They are delivered once the cause is removed."));
             case MESSAGES_REFUSED ->
                 List.of(inspect("List them, and then send them again or discard them.", "tables", "refused", shard));
+            case ROW_INCOMPATIBLE ->
+                List.of(
+                        inspect("If the row cannot be read or computed, correct the build before any upgrade."),
+                        inspect(
+                                "If a constructor has a new rule, upgrade to a version with backfill(TABLE, row -> row)."),
+                        inspect("If the row remains, change it with a command in a build without that rule."));
             case EVENTS_PENDING -> List.of(inspect("Start a relay for the outbox, or read its log if one runs."));
             case SHARD_CREATING ->
                 List.of(

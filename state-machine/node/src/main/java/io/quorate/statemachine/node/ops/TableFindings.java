@@ -38,6 +38,9 @@ final class TableFindings {
                     "the unique index " + index + " of " + shard
                             + " cannot be read, because some rows are duplicates"));
         }
+        report.badRow()
+                .ifPresent(problem -> findings.add(
+                        new ClusterFinding(Code.ROW_INCOMPATIBLE, "", shard.value(), "in " + shard + ", " + problem)));
         for (Backlog backlog : report.backlogs()) {
             long seconds = backlog.ageSeconds(nowMillis).orElse(0L);
             if (backlog.events() >= BACKLOG_EVENTS || seconds >= BACKLOG_SECONDS) {

@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps an application's report on its state for the status and the metrics. It asks again only if the state has changed, so an idle store
+ * Keeps an application's report on its state for the status and the metrics. It asks again only if the state has changed or the report was partial, so an idle store
  * stays closed, and spends a bounded share of the time on that. Thread-safe; no caller waits for another.
  */
 final class StateInspector {
@@ -35,8 +35,9 @@ final class StateInspector {
 
     /** The caller has begun a use of the store. */
     Optional<Report> report(StateStore store) {
-        boolean fresh = last.filter(seen ->
-                        seen.position().equals(store.position()) || System.nanoTime() - seen.keptUntilNanos() < 0)
+        boolean fresh = last.filter(seen -> seen.position().equals(store.position())
+                                && !seen.report().partial()
+                        || System.nanoTime() - seen.keptUntilNanos() < 0)
                 .isPresent();
         if (!fresh && busy.compareAndSet(false, true)) {
             try (QuerySnapshots.Lease lease = snapshots.lease(store)) {
@@ -63,6 +64,8 @@ final class StateInspector {
                                 : new Backlog(it.outbox(), it.events(), it.more(), Optional.of(openedMillis)))
                         .toList(),
                 report.blockedIndexes(),
-                report.messages());
+                report.messages(),
+                report.badRow(),
+                report.partial());
     }
 }

@@ -1,0 +1,91 @@
+package io.quorate.tables;
+
+import io.quorate.tables.codec.Codec;
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+
+/**
+ * The function that brings the older rows of a table to one version. From that version on, a row is stored as the byte {@code 0xfe}, with
+ * which no tuple begins, the version of the table's latest backfill, and then its fields. Each row thus tells which functions it still needs,
+ * so a read computes what no step has stored yet, and no row is computed twice.
+ *
+ * @param rows the codec of that version, so that the result is the same in a shard that jumps over it
+ * @param olderIndexes those that are read during the steps, and whose fields the function must therefore keep
+ */
+record Backfill<R extends Record>(Declaration<R> declared, Codec<R> rows, List<Index<R>> olderIndexes) {
+    private static final Bytes STAMP = Bytes.wrap(new byte[] {(byte) 0xfe});
+
+    record Declaration<R extends Record>(Table<?, R> table, int version, UnaryOperator<R> function) {
+        /** Its name among the options of the catalog. */
+        String option() {
+            return table + ": version(" + version + ").backfill";
+        }
+    }
+
+    int version() {
+        return declared.version();
+    }
+
+    /** Returns the stored form of a row that needs neither this function nor an earlier one. */
+    Bytes stamp(Bytes fields) {
+        return new TupleWriter().raw(STAMP).integer(version()).raw(fields).toBytes();
+    }
+
+    boolean isDue(Bytes stored) {
+        return !stored.startsWith(STAMP) || new TupleReader(StoreKeys.tail(stored, 1)).integer() < version();
+    }
+
+    /** Returns a stored row without its stamp. */
+    static Bytes fieldsOf(Bytes stored) {
+        if (!stored.startsWith(STAMP)) {
+            return stored;
+        }
+        TupleReader in = new TupleReader(StoreKeys.tail(stored, 1));
+        in.skip();
+        return StoreKeys.tail(stored, 1 + in.position());
+    }
+
+    /** A failure is not a refusal: that would become history, and no later build could then correct the function. */
+    Bytes apply(R row) {
+        List<Bytes> before = places(row);
+        List<Bytes> after;
+        Bytes fields;
+        try {
+            R computed = Objects.requireNonNull(declared.function().apply(row), "it has returned null");
+            fields = rows.encode(computed);
+            after = places(computed);
+        } catch (RuntimeException e) {
+            throw new MustHaltException(
+                    subject(before) + " fails: " + e + ". Start a build that corrects it for such rows", e);
+        }
+        for (int i = 0; i < before.size(); i++) {
+            if (!before.get(i).equals(after.get(i))) {
+                throw new MustHaltException(subject(before)
+                        + (i == 0
+                                ? " changes the key. Start a build in which it does not, and move the row with a command"
+                                : " changes the fields of the older " + olderIndexes.get(i - 1)
+                                        + ". Start a build in which it does not. Before the upgrade, that version can"
+                                        + " instead replace the index"));
+            }
+        }
+        return fields;
+    }
+
+    /** The row's key, and then its values in each older index. */
+    private List<Bytes> places(R row) {
+        List<Bytes> places = new ArrayList<>();
+        places.add(declared.table().fields.keyOf(Bytes.EMPTY, row));
+        olderIndexes.forEach(index -> places.add(index.fields.keyOf(Bytes.EMPTY, row)));
+        return places;
+    }
+
+    private String subject(List<Bytes> places) {
+        return "for the row " + IndexEntries.text(places.get(0)) + " of " + declared.table()
+                + ", the backfill of version " + version();
+    }
+}
