@@ -50,6 +50,7 @@ class OptionValuesTest {
             Map.entry("--context", List.of("AQ", "not a token", "")),
             Map.entry("--keep-type", List.of("list", "")),
             Map.entry("--by", List.of("1.5", "many", "")),
+            Map.entry("--idempotency-key", List.of("")),
             Map.entry("--put", List.of("no-value")),
             Map.entry("--application", List.of("")),
             Map.entry("--apply-version", COUNTS),
@@ -223,6 +224,8 @@ class OptionValuesTest {
             Map.entry("ADDRESS", "127.0.0.1:1"),
             Map.entry("HOST:PORT", "127.0.0.1:1"),
             Map.entry("TABLE", "orders"),
+            Map.entry("REQUEST", "Place"),
+            Map.entry("JSON", "{}"),
             Map.entry("VALUE", "v"));
 
     /** What commands cannot do without, besides parameters. */

@@ -11,13 +11,11 @@ import io.quorate.tables.wire.CallQuery.Preparation;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.ShapedQuery;
 import io.quorate.wal.log.Bytes;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Answers a {@link CallQuery}. It does what a {@link TableClient} of this build would do, so a request has the same bytes and routing keys
@@ -41,7 +39,7 @@ final class CallQueries {
             return Answers.SERVICE.encode(new CallQuery.Service(
                     schema.name(),
                     layout.version(),
-                    operations(schema, layout),
+                    operations(layout),
                     layout.catalog().tables()));
         }
         throw new AssertionError("unhandled: " + question);
@@ -52,9 +50,7 @@ final class CallQueries {
         if (found.isEmpty()) {
             return new CallQuery.Unknown(schema.name() + " has no request " + CodecException.quote(call.name())
                     + ", but only "
-                    + operations(schema, schema.newest()).stream()
-                            .map(Operation::name)
-                            .toList()
+                    + operations(schema.newest()).stream().map(Operation::name).toList()
                     + "; a new request needs its build on all replicas");
         }
         Handler<?, ?> handler = found.get();
@@ -127,9 +123,8 @@ final class CallQueries {
         }
     }
 
-    private static List<Operation> operations(Schema schema, Layout layout) {
-        return names(schema)
-                .distinct()
+    private static List<Operation> operations(Layout layout) {
+        return layout.requestNames().stream()
                 .sorted()
                 .flatMap(name -> find(layout, name).stream())
                 .filter(handler -> CALLABLE.containsKey(handler.kind()))
@@ -139,28 +134,6 @@ final class CallQueries {
                         handler.info().request(),
                         handler.info().result()))
                 .toList();
-    }
-
-    /** The catalog names only the commands. The queries are permitted by the same sealed interface. */
-    private static Stream<String> names(Schema schema) {
-        return schema.newest().catalog().commands().stream()
-                .limit(1)
-                .flatMap(command ->
-                        sealedAbove(schema.newest().command(command.name()).type()))
-                .flatMap(CallQueries::permitted)
-                .map(Class::getSimpleName);
-    }
-
-    private static Stream<Class<?>> sealedAbove(Class<?> type) {
-        return Arrays.stream(type.getInterfaces())
-                .filter(Class::isSealed)
-                .flatMap(parent -> Stream.concat(Stream.of(parent), sealedAbove(parent)));
-    }
-
-    private static Stream<Class<?>> permitted(Class<?> type) {
-        return type.isSealed()
-                ? Arrays.stream(type.getPermittedSubclasses()).flatMap(CallQueries::permitted)
-                : Stream.of(type);
     }
 
     private static Optional<Handler<?, ?>> find(Layout layout, String name) {

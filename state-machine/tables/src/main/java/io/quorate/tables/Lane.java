@@ -124,6 +124,13 @@ final class Lane {
 
     /** A message stays at its sender until the receiver's synchronous standbys have it too. */
     private static Receipt receiptIn(AppendOutcome outcome) {
+        if (outcome instanceof AppendOutcome.Rejected rejected && rejected.reason() == RejectReason.STANDBY) {
+            return new Receipt(
+                    0,
+                    Optional.of("it is being split, or its primary is in another cluster; all primaries of a route must"
+                            + " be in one"),
+                    false);
+        }
         Optional<String> failure = failureOf(outcome);
         if (failure.isEmpty() && outcome instanceof AppendOutcome.Committed done) {
             return done.missing().isEmpty()

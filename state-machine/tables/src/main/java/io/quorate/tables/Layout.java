@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** A schema as one of its versions stores it. It behaves as a build that knows no later version would. Immutable. */
 final class Layout {
@@ -173,6 +174,11 @@ final class Layout {
         return events.keySet().stream()
                 .filter(outbox -> outbox.name().equals(name))
                 .findAny();
+    }
+
+    /** Those of all versions. */
+    Set<String> requestNames() {
+        return Set.copyOf(handlers.keySet());
     }
 
     Handler<?, ?> handler(Request<?> request) {

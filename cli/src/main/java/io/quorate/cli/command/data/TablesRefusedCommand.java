@@ -54,8 +54,9 @@ final class TablesRefusedCommand extends TablesCommand.OnTables {
         List<MessageAdmin.Refused> listed = new ArrayList<>();
         List<Bytes> chosen = new ArrayList<>();
         messages.scanRefused(message -> {
-            if (wanted.isEmpty() || wanted.contains(message.id())) {
-                unknown.remove(message.id());
+            List<String> spellings = List.of(message.id(), field(message.id()));
+            if (wanted.isEmpty() || spellings.stream().anyMatch(wanted::contains)) {
+                spellings.forEach(unknown::remove);
                 chosen.add(message.row());
                 if (!resend && !discard && listed.size() < MAX_LISTED) {
                     listed.add(message);

@@ -5,15 +5,13 @@ import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
-import io.quorate.wal.ship.Numbering;
-import io.quorate.wal.ship.OwnedKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
 /**
@@ -43,7 +41,7 @@ public final class BatchTransaction implements StateTransaction {
     private ToLongFunction<LogEntry> revisions = StateTransaction.super::revisionOf;
     private IntSupplier featureLevel = StateTransaction.super::featureLevel;
     private ToLongFunction<LogEntry> timelines = StateTransaction.super::timelineOf;
-    private Supplier<OwnedKeys> ownedKeys = () -> OwnedKeys.ALL;
+    private BiPredicate<Bytes, Optional<Bytes>> rangeOwnership = StateTransaction.super::ownsAll;
     private Runnable keepTimers = () -> {};
     private Runnable undoTimers = () -> {};
     private Predicate<Bytes> ownership = StateTransaction.super::owns;
@@ -101,10 +99,9 @@ public final class BatchTransaction implements StateTransaction {
         return revisions.applyAsLong(entry);
     }
 
-    /** Sets what {@link #revisionOf} and {@link #timelineOf} return. API: internal. */
-    public void useNumbering(Supplier<Numbering> ofShard) {
-        revisions = entry -> ofShard.get().revisionOf(entry.lsn());
-        timelines = entry -> ofShard.get().epochOf(entry.lsn(), 0);
+    /** Sets what {@link #timelineOf} returns. API: internal. */
+    public void useTimelines(ToLongFunction<LogEntry> ofShard) {
+        timelines = ofShard;
     }
 
     @Override
@@ -160,15 +157,14 @@ public final class BatchTransaction implements StateTransaction {
         return ownership.test(routingKey);
     }
 
-    /** Sets what {@link #owns} and {@link #ownsAll} return. API: internal. */
-    public void useOwnedKeys(Supplier<OwnedKeys> ofShard) {
-        ownership = key -> ofShard.get().owns(key);
-        ownedKeys = ofShard;
+    /** Sets what {@link #ownsAll} returns. API: internal. */
+    public void useRangeOwnership(BiPredicate<Bytes, Optional<Bytes>> ofShard) {
+        rangeOwnership = ofShard;
     }
 
     @Override
     public boolean ownsAll(Bytes from, Optional<Bytes> to) {
-        return ownedKeys.get().ownsAll(from, to);
+        return rangeOwnership.test(from, to);
     }
 
     /** Sets who hears of {@link #reportFailure}. API: internal. */

@@ -59,7 +59,12 @@ public final class MessageModule implements NodeModule {
     }
 
     private static Optional<MessageSender> sender(HostedShard replica) {
-        return replica.ordering() == Ordering.TOTAL ? replica.shipping().messageSender() : Optional.empty();
+        return replica.ordering() == Ordering.TOTAL
+                ? replica.shipping()
+                        .leadingApplication()
+                        .filter(MessageSender.class::isInstance)
+                        .map(MessageSender.class::cast)
+                : Optional.empty();
     }
 
     /** The couriers of one time of serving. */

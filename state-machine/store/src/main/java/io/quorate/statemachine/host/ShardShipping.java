@@ -1,10 +1,10 @@
 package io.quorate.statemachine.host;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredMigration;
 import io.quorate.statemachine.replica.StoredTimers;
-import io.quorate.statemachine.route.MessageSender;
 import io.quorate.wal.io.BlockFile;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.LogEntry;
@@ -150,8 +150,8 @@ public interface ShardShipping {
         return Optional.empty();
     }
 
-    /** Returns the application if it can send messages, and this replica is the ready leader of a primary. */
-    default Optional<MessageSender> messageSender() {
+    /** Returns the application if this replica is the ready leader of a primary. */
+    default Optional<Application> leadingApplication() {
         return Optional.empty();
     }
 

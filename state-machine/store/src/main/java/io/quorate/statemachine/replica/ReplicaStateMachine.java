@@ -183,14 +183,16 @@ public final class ReplicaStateMachine {
                 stored, batch, Keyspace.USER, () -> system.versions().current().applyVersion());
         timers.begin(batch);
         answers.begin(batch);
-        transaction.useOwnedKeys(keys::owned);
+        transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useRangeOwnership((from, to) -> keys.owned().ownsAll(from, to));
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
         transaction.useTimerSavepoints(timers::savepoint, timers::rollback);
         transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.useFailures(failure -> failures.accept(failure));
         transaction.useWallClock(wallClock::millisOf);
-        transaction.useNumbering(() -> system.numbering().get());
+        transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
+        transaction.useTimelines(entry -> system.numbering().get().epochOf(entry.lsn(), 0));
         keys.begin(batch, transaction);
         migration.begin(batch, transaction);
     }

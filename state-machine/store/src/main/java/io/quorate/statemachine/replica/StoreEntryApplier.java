@@ -128,13 +128,15 @@ public final class StoreEntryApplier implements EntryApplier {
                         .applyVersion());
         timers.begin(batch);
         answers.begin(batch);
-        transaction.useOwnedKeys(keys::owned);
+        transaction.useOwnership(key -> keys.owned().owns(key));
+        transaction.useRangeOwnership((from, to) -> keys.owned().ownsAll(from, to));
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
         transaction.useTimerSavepoints(timers::savepoint, timers::rollback);
         transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.useWallClock(wallClock::millisOf);
-        transaction.useNumbering(() -> system.numbering().get());
+        transaction.useRevisions(entry -> system.numbering().get().revisionOf(entry.lsn()));
+        transaction.useTimelines(entry -> system.numbering().get().epochOf(entry.lsn(), 0));
         keys.begin(batch, transaction);
         migration.begin(batch, transaction);
         List<ApplyResult> results = new ArrayList<>(fresh.size());

@@ -312,7 +312,11 @@ final class DefaultActions {
                         run("shards", "claim", shard).explained("Give it its keys, which deletes nothing."));
             case INDEX_UNREADY ->
                 List.of(inspect("List the duplicates, and change or delete their rows.", "tables", "list", shard));
-            case MESSAGES_PENDING -> List.of(WAIT.explained("They are delivered once the cause is removed."));
+            case MESSAGES_PENDING ->
+                List.of(
+                        WAIT.explained("They are delivered once the cause is removed."),
+                        inspect(
+                                "If only some shards of the route have moved to another cluster, switch over the others too."));
             case MESSAGES_REFUSED ->
                 List.of(inspect("List them, and then send them again or discard them.", "tables", "refused", shard));
             case ROW_INCOMPATIBLE ->

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.standby;
 
+import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.ShardFencing;
 import io.quorate.statemachine.host.ShardShipping;
@@ -8,7 +9,6 @@ import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.replica.NamedKeys;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.replica.StoredTimers;
-import io.quorate.statemachine.route.MessageSender;
 import io.quorate.statemachine.shard.ShardContext;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.health.ShardMetrics;
@@ -421,10 +421,8 @@ public final class LogShipping implements ShardShipping {
     }
 
     @Override
-    public Optional<MessageSender> messageSender() {
-        return state.application() instanceof MessageSender sender
-                ? migration().map(leads -> sender)
-                : Optional.empty();
+    public Optional<Application> leadingApplication() {
+        return migration().map(leads -> state.application());
     }
 
     @Override
