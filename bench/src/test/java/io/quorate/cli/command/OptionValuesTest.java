@@ -154,6 +154,7 @@ class OptionValuesTest {
             Map.entry("--transfers", COUNTS),
             Map.entry("--kills", COUNTS),
             Map.entry("--peer-build", List.of("/no/such/directory", "")),
+            Map.entry("--postgres-bin", List.of("/no/such/directory", "")),
             Map.entry("--report-dir", List.of("/no/such/directory", "")),
             Map.entry("--time-scale", List.of("0", "-1", "x", "")),
             Map.entry("--quorate-jvm-arg", List.of("")),

@@ -10,7 +10,9 @@ public enum ComparedSystem {
     SOFAJRAFT,
     ETCD,
     /** Raft with {@code frames: false}; it runs only on request. */
-    RAFT_GRPC;
+    RAFT_GRPC,
+    /** It runs only the ledger, in {@code bench figures}. */
+    POSTGRESQL;
 
     @JsonValue
     @Override
@@ -23,6 +25,7 @@ public enum ComparedSystem {
             case RAFT, PAXOS, RAFT_GRPC -> true;
             case SOFAJRAFT -> state != ComparedState.MEMORY;
             case ETCD -> state == ComparedState.ROCKSDB;
+            case POSTGRESQL -> false;
         };
     }
 }

@@ -21,6 +21,8 @@ public final class LedgerComparison {
             List.of(ComparedSystem.RAFT, ComparedSystem.PAXOS, ComparedSystem.SOFAJRAFT);
 
     private final LedgerPlan plan;
+    private final List<ComparedSystem> systems;
+    private final Function<ComparedSystem, ProcessCluster> processes;
     private final Consumer<String> progress;
     private final Map<ComparedSystem, LedgerServers> running = new LinkedHashMap<>();
     private final List<String> problems = new ArrayList<>();
@@ -29,37 +31,64 @@ public final class LedgerComparison {
         void run(ComparedSystem system) throws IOException, InterruptedException;
     }
 
-    public LedgerComparison(LedgerPlan plan, Consumer<String> progress) {
+    /** Prepares a comparison, which can run once. */
+    public LedgerComparison(
+            LedgerPlan plan,
+            List<ComparedSystem> systems,
+            Function<ComparedSystem, ProcessCluster> processes,
+            Consumer<String> progress) {
         this.plan = plan;
+        this.systems = List.copyOf(systems);
+        this.processes = processes;
         this.progress = progress;
     }
 
-    /** Runs the comparison. Call it once. */
-    public LedgerResult run(
-            List<ComparedSystem> systems, Function<ComparedSystem, ProcessCluster> processes, String machine)
+    /** Runs comparisons with the same distributions and rounds, so that all their systems take turns. Returns a result for each. */
+    public static List<LedgerResult> run(List<LedgerComparison> comparisons, String machine)
             throws IOException, InterruptedException {
         String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        List<String> conditions = LedgerConditions.of(plan, systems);
-        List<LedgerResult.Trial> trials = new ArrayList<>();
+        LedgerPlan shared = comparisons.get(0).plan;
         try {
-            inTurn(systems, system -> {
-                running.put(
-                        system,
-                        new LedgerServers(
-                                system, plan, processes.apply(system), line -> progress.accept(system + ": " + line)));
-                running.get(system).fillAndWarmUp();
-            });
-            for (KeyDistribution distribution : plan.distributions()) {
-                for (int round = 0; round < plan.rounds(); round++) {
-                    inTurn(remaining(), system -> running.get(system).measureRound(distribution));
+            for (LedgerComparison comparison : comparisons) {
+                comparison.fillAndWarmUp();
+            }
+            for (KeyDistribution distribution : shared.distributions()) {
+                for (int round = 0; round < shared.rounds(); round++) {
+                    for (LedgerComparison comparison : comparisons) {
+                        comparison.measureRound(distribution);
+                    }
                 }
             }
-            inTurn(remaining(), system -> trials.addAll(running.get(system).check()));
-            trials.sort(Comparator.comparingInt(trial -> plan.distributions().indexOf(trial.distribution())));
+            List<LedgerResult> results = new ArrayList<>();
+            for (LedgerComparison comparison : comparisons) {
+                results.add(comparison.finish(startedAt, machine));
+            }
+            return results;
         } finally {
-            remaining().forEach(this::stop);
+            comparisons.forEach(comparison -> comparison.remaining().forEach(comparison::stop));
         }
-        return new LedgerResult(startedAt, machine, plan, trials, conditions, problems);
+    }
+
+    private void fillAndWarmUp() throws InterruptedException {
+        inTurn(systems, system -> {
+            running.put(
+                    system,
+                    new LedgerServers(
+                            system, plan, processes.apply(system), line -> progress.accept(system + ": " + line)));
+            running.get(system).fillAndWarmUp();
+        });
+    }
+
+    private void measureRound(KeyDistribution distribution) throws InterruptedException {
+        inTurn(remaining(), system -> running.get(system).measureRound(distribution));
+    }
+
+    private LedgerResult finish(String startedAt, String machine) throws IOException, InterruptedException {
+        List<LedgerResult.Trial> trials = new ArrayList<>();
+        inTurn(remaining(), system -> trials.addAll(running.get(system).check()));
+        trials.sort(Comparator.comparingInt(trial -> plan.distributions().indexOf(trial.distribution())));
+        remaining().forEach(this::stop);
+        return new LedgerResult(startedAt, machine, plan, trials, LedgerConditions.of(plan, systems), problems);
     }
 
     private List<ComparedSystem> remaining() {

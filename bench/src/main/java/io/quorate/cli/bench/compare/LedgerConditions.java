@@ -17,9 +17,12 @@ final class LedgerConditions {
         List<String> conditions = new ArrayList<>();
         conditions.add(CompareConditions.text(
                 "Load: three servers and the load generator share this machine. Each server holds %,d accounts of %d incompressible bytes."
-                        + " A transfer reads and writes two accounts, with the same code on every system, and %d are outstanding."
+                        + " A transfer reads and writes two accounts, with %s, and %d are outstanding."
                         + " A majority syncs each transfer, and the leader applies it, before the answer. The sum is read from the leader.",
-                plan.stateBytes() / LedgerRules.ROW_BYTES, LedgerRules.ROW_BYTES, LedgerPlan.OUTSTANDING));
+                plan.stateBytes() / LedgerRules.ROW_BYTES,
+                LedgerRules.ROW_BYTES,
+                plan.tables() ? "typed tables on Quorate and bytes on SOFAJRaft" : "the same code on every system",
+                LedgerPlan.OUTSTANDING));
         if (plan.distributions().contains(KeyDistribution.ZIPFIAN)) {
             conditions.add("Zipfian keys: YCSB's scrambled generator, with the constant 0.99.");
         }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  *     do not wait
  * @param nodeSettings keys of the configuration of Quorate's nodes
  * @param memoryBytes the native memory of each server's store, in every system
+ * @param tables whether Quorate runs the ledger on typed tables; SOFAJRaft always runs it on bytes
  */
 public record LedgerPlan(
         long stateBytes,
@@ -33,7 +34,8 @@ public record LedgerPlan(
         List<KeyDistribution> distributions,
         long untilCompactedMillis,
         Map<String, String> nodeSettings,
-        long memoryBytes) {
+        long memoryBytes,
+        boolean tables) {
     static final int OUTSTANDING = 256;
 
     public LedgerPlan {

@@ -74,6 +74,7 @@ public record LedgerResult(
      * @param filledBytes the size of the leader's tables after the fill
      * @param finalBytes the same after the last round of all distributions
      * @param checked what the final check found
+     * @param peakDisk the most that any server took during the warm-up and the rounds of all distributions
      */
     public record Trial(
             ComparedSystem system,
@@ -82,7 +83,8 @@ public record LedgerResult(
             String checked,
             List<Round> rounds,
             KeyDistribution distribution,
-            Total total) {
+            Total total,
+            DiskUse peakDisk) {
         @JsonProperty
         public double perSecond() {
             return median(PutFigures::perSecond);

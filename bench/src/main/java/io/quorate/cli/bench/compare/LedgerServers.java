@@ -14,8 +14,10 @@ import io.quorate.cli.bench.system.KeyValueCluster;
 import io.quorate.cli.bench.system.ServerNetwork;
 import io.quorate.cli.bench.workload.KeyDistribution;
 import io.quorate.cli.bench.workload.LedgerGenerator;
+import io.quorate.cli.bench.workload.TableLedgerGenerator;
 import io.quorate.cli.process.ChildProcess;
 import io.quorate.cli.process.ProcessCluster;
+import io.quorate.statemachine.app.WorkloadGenerator;
 import io.quorate.topology.Consensus;
 import io.quorate.wal.log.Bytes;
 import java.io.IOException;
@@ -40,13 +42,14 @@ final class LedgerServers implements AutoCloseable {
     private final ProcessCluster processes;
     private final CommandCluster cluster;
     private final Consumer<String> progress;
-    private final LedgerGenerator ledger = new LedgerGenerator();
+    private final WorkloadGenerator ledger;
     private final Map<KeyDistribution, LedgerRounds> rounds = new EnumMap<>(KeyDistribution.class);
     private final Map<KeyDistribution, LedgerResult.Total> totals = new EnumMap<>(KeyDistribution.class);
     private final List<ErrorCount> errors = new ArrayList<>();
     private CompactionCycles compactions;
     private int warmLeader;
     private long filledBytes;
+    private DiskUse peakDisk = new DiskUse(0, 0);
 
     /** Starts the servers, and takes ownership of the processes. */
     LedgerServers(ComparedSystem system, LedgerPlan plan, ProcessCluster processes, Consumer<String> progress)
@@ -55,6 +58,9 @@ final class LedgerServers implements AutoCloseable {
         this.plan = plan;
         this.processes = processes;
         this.progress = progress;
+        this.ledger = plan.tables() && system != ComparedSystem.SOFAJRAFT
+                ? new TableLedgerGenerator()
+                : new LedgerGenerator();
         try {
             ledger.configure(Map.of("size", plan.stateBytes() + "B"));
             choose(plan.distributions().get(0));
@@ -167,7 +173,8 @@ final class LedgerServers implements AutoCloseable {
                         checked,
                         rounds.get(keys).rounds(),
                         keys,
-                        totals.get(keys)))
+                        totals.get(keys),
+                        peakDisk))
                 .toList();
     }
 
@@ -201,10 +208,19 @@ final class LedgerServers implements AutoCloseable {
                             LedgerPlan.OUTSTANDING,
                             Duration.ofMillis(Math.max(millis, limitMillis)),
                             false,
-                            elapsed -> compactions.poll() && elapsed.toMillis() >= millis);
+                            elapsed -> pollFiles() && elapsed.toMillis() >= millis);
             errors.addAll(measured.figures().errors());
             return measured;
         }
+    }
+
+    /** Returns whether a compaction cycle has just ended. */
+    private boolean pollFiles() {
+        for (int server = 0; server < KeyValueCluster.SERVERS; server++) {
+            Path store = cluster.store(server);
+            peakDisk = peakDisk.max(new DiskUse(new StoreTables(store).bytes(), DiskUse.bytesBelow(store.getParent())));
+        }
+        return compactions.poll();
     }
 
     /** Returns the failed transfers of all loads, including the unmeasured ones. */

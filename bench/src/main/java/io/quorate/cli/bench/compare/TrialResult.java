@@ -28,16 +28,26 @@ public record TrialResult(
 
     /** A trial that completed no phase. */
     static TrialResult failed(ComparedSystem system, ComparedState stateMachine, String failure) {
+        return ofLoads(system, stateMachine, Map.of(), Map.of(), List.of(failure));
+    }
+
+    /** A result without warm-ups, gaps or an idle phase. */
+    static TrialResult ofLoads(
+            ComparedSystem system,
+            ComparedState stateMachine,
+            Map<ComparePhase, PutFigures> loads,
+            Map<ComparePhase, ReplicaCpu> replicaCpu,
+            List<String> failures) {
         return new TrialResult(
                 system,
                 stateMachine,
-                Map.of(),
-                Map.of(),
+                loads,
+                replicaCpu,
                 Map.of(),
                 Map.of(),
                 List.of(),
                 new LeaderChanges.ReadBack(0, 0),
-                List.of(failure));
+                failures);
     }
 
     /** The figures of a phase that have ratios and spreads, by name. Those of the idle phase are means of the servers. */

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Starts the servers of a trial, and takes them through the phases. */
 final class TrialRunner {
@@ -39,8 +40,7 @@ final class TrialRunner {
     private final ComparePlan plan;
     private final List<ComparePhase> phases;
     private final Consumer<String> progress;
-    private final Map<ComparePhase, PutFigures> loads = new EnumMap<>(ComparePhase.class);
-    private final Map<ComparePhase, ReplicaCpu> replicaCpu = new EnumMap<>(ComparePhase.class);
+    private final List<Window> windows;
     private final Map<ComparePhase, WarmUp.Result> warmUps = new EnumMap<>(ComparePhase.class);
     private final Map<ComparePhase, LeaderChanges.Gaps> gaps = new EnumMap<>(ComparePhase.class);
     private final List<String> failures = new ArrayList<>();
@@ -48,6 +48,8 @@ final class TrialRunner {
     private LeaderChanges.ReadBack readBack = new LeaderChanges.ReadBack(0, 0);
 
     private record Servers(ProcessCluster processes, KeyValueCluster cluster, PutLoad load, LoadClock clock) {}
+
+    private record Window(Map<ComparePhase, PutFigures> loads, Map<ComparePhase, ReplicaCpu> replicaCpu) {}
 
     private interface Work {
         void run(Servers servers) throws IOException, InterruptedException;
@@ -58,9 +60,13 @@ final class TrialRunner {
         this.plan = trial.plan();
         this.phases = plan.phasesWith(trial.stateMachine());
         this.progress = progress;
+        this.windows = Stream.generate(
+                        () -> new Window(new EnumMap<>(ComparePhase.class), new EnumMap<>(ComparePhase.class)))
+                .limit(trial.windows())
+                .toList();
     }
 
-    TrialResult run() throws InterruptedException {
+    List<TrialResult> run() throws InterruptedException {
         if (!phases.equals(List.of(ComparePhase.IDLE))) {
             onNewServers(trial.directory(), servers -> {
                 load(servers);
@@ -70,8 +76,22 @@ final class TrialRunner {
         if (phases.contains(ComparePhase.IDLE)) {
             onNewServers(trial.directory() + "-idle", this::idle);
         }
-        return new TrialResult(
-                trial.system(), trial.stateMachine(), loads, replicaCpu, warmUps, gaps, idle, readBack, failures);
+        Window first = windows.get(0);
+        TrialResult whole = new TrialResult(
+                trial.system(),
+                trial.stateMachine(),
+                first.loads(),
+                first.replicaCpu(),
+                warmUps,
+                gaps,
+                idle,
+                readBack,
+                failures);
+        Stream<TrialResult> later = windows.stream()
+                .skip(1)
+                .map(window -> TrialResult.ofLoads(
+                        trial.system(), trial.stateMachine(), window.loads(), window.replicaCpu(), List.of()));
+        return Stream.concat(Stream.of(whole), later).toList();
     }
 
     private void onNewServers(String directory, Work work) throws InterruptedException {
@@ -104,6 +124,7 @@ final class TrialRunner {
                         plan.jvmArgs(),
                         trial.stateMachine().toString());
             case ETCD -> peers.etcd();
+            case POSTGRESQL -> throw new IllegalArgumentException("PostgreSQL runs only the ledger");
         };
     }
 
@@ -159,16 +180,23 @@ final class TrialRunner {
         if (warmUps.containsKey(ComparePhase.WARM)) {
             warmUp(servers, phase, operation);
         }
+        for (Window window : windows) {
+            measureWindow(servers, phase, operation, window);
+        }
+    }
+
+    private void measureWindow(Servers servers, ComparePhase phase, LoadOperation operation, Window window)
+            throws InterruptedException {
         // An etcd follower forwards requests without an error, so its client would not notice an election.
         int leader = servers.cluster().leader();
         boolean pollCompilers = Runtime.getRuntime().availableProcessors() >= CORES_WITH_TRANSIENT_COMPILERS;
         PutLoad.Measured measured =
                 servers.load().measure(operation, phase.outstanding(), plan.duration(phase), pollCompilers);
         PutFigures figures = measured.figures();
-        loads.put(phase, figures);
+        window.loads().put(phase, figures);
         note("%s: %,.0f/s, p99 %.2f ms", phase.title(), figures.perSecond(), figures.p99Millis());
         if (servers.cluster().leader() == leader && figures.perSecond() > 0) {
-            replicaCpu.put(phase, ReplicaCpu.of(measured.servers(), leader, figures.perSecond()));
+            window.replicaCpu().put(phase, ReplicaCpu.of(measured.servers(), leader, figures.perSecond()));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.quorate.cli.bench.quorate;
 
+import io.quorate.cli.bench.workload.LedgerOnTables;
 import io.quorate.cli.logging.LogSetup;
 import io.quorate.cli.node.ConfigFile;
 import io.quorate.cli.node.NodeDaemon;
@@ -17,7 +18,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A node with an application that does nothing, for measuring replication alone, and one with a map in memory. */
+/** A node with an application that does nothing, for measuring replication alone, one with a map in memory, and the ledger on tables. */
 public final class StatelessNode {
     static final String APPLICATION = "none";
 
@@ -30,7 +31,7 @@ public final class StatelessNode {
         Path file = Path.of(args[List.of(args).indexOf("--config") + 1]);
         NodeDaemon.start(
                 ConfigFile.read(file),
-                ApplicationCatalog.of(List.of(KvApplication::new, Discard::new, MemoryMap::new)));
+                ApplicationCatalog.of(List.of(KvApplication::new, Discard::new, MemoryMap::new, LedgerOnTables::new)));
         Thread.currentThread().join();
     }
 

@@ -88,6 +88,7 @@ public final class ColdStartPlot {
             case SOFAJRAFT -> "SOFAJRaft";
             case ETCD -> "etcd";
             case RAFT_GRPC -> "Raft on gRPC";
+            case POSTGRESQL -> "PostgreSQL";
         };
     }
 }

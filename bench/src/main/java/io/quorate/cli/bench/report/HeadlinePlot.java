@@ -15,6 +15,7 @@ public final class HeadlinePlot {
     private static final String STYLE = """
             text { font-family: sans-serif; font-size: 12px; fill: #3d4a57; } .title { font-weight: bold; } .range { stroke: #1c242c; }
             .raft { fill: #4a90e2; } .paxos { fill: #f09a30; } .raft-grpc { fill: #a678de; } .sofajraft { fill: #9aa7b4; } .etcd { fill: #4dbb92; }
+            .postgresql { fill: #c9705f; }
             """;
 
     private HeadlinePlot() {}

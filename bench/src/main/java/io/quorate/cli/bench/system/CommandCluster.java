@@ -15,7 +15,7 @@ public interface CommandCluster extends AutoCloseable {
     /** Returns the client that finds and moves the leader. */
     KeyValueCluster control();
 
-    /** Returns the directory with a server's current tables, without its log and checkpoints. */
+    /** Returns the directory with a server's current tables, without its log and checkpoints. Its parent has all the server's data. */
     Path store(int server);
 
     /** Closes the client. The processes belong to the caller. */

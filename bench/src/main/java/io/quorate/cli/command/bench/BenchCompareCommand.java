@@ -310,6 +310,7 @@ final class BenchCompareCommand implements Callable<Integer> {
         refuseIf(
                 peerElection.toMillis() < 100 || peerElection.toMillis() > 30_000,
                 "--peer-election-timeout must be from 100ms to 30s, but is " + peerElection.toMillis() + "ms");
+        refuseIf(systems.contains(ComparedSystem.POSTGRESQL), "--systems: only 'bench figures' measures postgresql");
         if (ledgerBytes != null) {
             return compareLedgers();
         }
@@ -368,9 +369,12 @@ final class BenchCompareCommand implements Callable<Integer> {
                 distributions.stream().distinct().toList(),
                 untilCompacted.toMillis(),
                 nodeSettings,
-                NodeSettings.memoryBytes(nodeSettings, nodes.arguments()));
-        LedgerResult result = new LedgerComparison(plan, output::progress)
-                .run(chosen, system -> nodes.launch(system + "-ledger").processes(), machine());
+                NodeSettings.memoryBytes(nodeSettings, nodes.arguments()),
+                /* tables= */ false);
+        LedgerComparison comparison = new LedgerComparison(
+                plan, chosen, system -> nodes.launch(system + "-ledger").processes(), output::progress);
+        LedgerResult result =
+                LedgerComparison.run(List.of(comparison), machine()).get(0);
         output.print(LedgerReport.text(result), Output.toJson(result), () -> LedgerReport.html(result));
         return (result.problems().isEmpty() ? ExitCode.OK : ExitCode.FAILED).status();
     }
@@ -432,7 +436,8 @@ final class BenchCompareCommand implements Callable<Integer> {
                 if (system.supports(state) && !plan.phasesWith(state).isEmpty()) {
                     String directory =
                             nodes.directory(system + "-" + state + suffix).toString();
-                    trials.add(new CompareTrial(system, state, plan, directory, nodes.keep()).run(output::progress));
+                    trials.addAll(new CompareTrial(system, state, plan, /* windows= */ 1, directory, nodes.keep())
+                            .run(output::progress));
                 }
             }
         }

@@ -1,5 +1,10 @@
 package io.quorate.cli.command.bench;
 
+import static io.quorate.cli.bench.compare.ComparedSystem.PAXOS;
+import static io.quorate.cli.bench.compare.ComparedSystem.POSTGRESQL;
+import static io.quorate.cli.bench.compare.ComparedSystem.RAFT;
+import static io.quorate.cli.bench.compare.ComparedSystem.SOFAJRAFT;
+
 import io.quorate.cli.bench.Benchmark;
 import io.quorate.cli.bench.compare.CompareConditions;
 import io.quorate.cli.bench.compare.ComparePhase;
@@ -11,9 +16,12 @@ import io.quorate.cli.bench.compare.ComparedSystem;
 import io.quorate.cli.bench.compare.LedgerComparison;
 import io.quorate.cli.bench.compare.LedgerPlan;
 import io.quorate.cli.bench.compare.LedgerResult;
+import io.quorate.cli.bench.compare.PostgresLedger;
 import io.quorate.cli.bench.compare.TrialResult;
 import io.quorate.cli.bench.measure.BenchResult;
 import io.quorate.cli.bench.peer.PeerServers;
+import io.quorate.cli.bench.peer.PostgresInstall;
+import io.quorate.cli.bench.peer.PostgresServers;
 import io.quorate.cli.bench.quorate.NodeSettings;
 import io.quorate.cli.bench.report.CompareTables;
 import io.quorate.cli.bench.report.HeadlinePlot;
@@ -32,6 +40,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -40,16 +49,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** Runs both comparisons of {@link BenchCompareCommand}, with times that fit a little over half an hour on two cores. */
+/** Runs the comparisons of {@link BenchCompareCommand} and PostgreSQL, with times that fit three quarters of an hour on two cores. */
 @Command(
         name = "figures",
         description = {
-            "Measures the headline figures, and writes their tables and plot.",
+            "Measures the headline figures, and writes their table and plot.",
             "",
-            "It runs 'bench compare' twice: for one writer, linearizable reads and a leader's kill, and then for the ledger. That takes"
-                    + " 35 to 40 minutes on two cores. The files are written after each round of the first part, and after the second.",
+            "It measures the ledger on tables, with default memory and with half of the ledger's size; then appends without a state machine,"
+                    + " one writer, linearizable reads and five kills of the leader. That takes about 45 minutes on two cores. The files"
+                    + " are written after each part.",
             "",
-            "The command fails if a system does not finish, loses an acknowledged write, or reads a wrong value."
+            "The command fails if a system does not finish, loses an acknowledged write, reads a wrong value, or has a wrong sum."
         },
         footer = {
             "  quorate bench figures",
@@ -58,6 +68,7 @@ import picocli.CommandLine.Spec;
 final class BenchFiguresCommand extends MeasuringCommand {
     private static final long PEER_ELECTION_MILLIS = 1000;
     private static final long LEAST_MEMORY_MIB = 32;
+    private static final int KILLS = 5;
 
     @Spec
     private CommandSpec command;
@@ -66,7 +77,7 @@ final class BenchFiguresCommand extends MeasuringCommand {
             names = "--systems",
             paramLabel = "NAME",
             split = ",",
-            defaultValue = "raft,paxos,sofajraft,etcd",
+            defaultValue = "raft,paxos,sofajraft,etcd,postgresql",
             description = "The systems, which must be installed. Default: ${DEFAULT-VALUE}.")
     private List<ComparedSystem> systems;
 
@@ -75,8 +86,17 @@ final class BenchFiguresCommand extends MeasuringCommand {
             paramLabel = "SIZE",
             defaultValue = "1GiB",
             converter = Converters.StateSize.class,
-            description = "The ledger's size. Each store gets half as much memory. Default: ${DEFAULT-VALUE}.")
+            description = "The ledger's size. Default: ${DEFAULT-VALUE}.")
     private long ledgerBytes;
+
+    @Option(
+            names = "--distributions",
+            paramLabel = "NAME",
+            split = ",",
+            defaultValue = "uniform",
+            description =
+                    "How the ledger's accounts are chosen: uniform or zipfian. PostgreSQL runs only uniform. Default: ${DEFAULT-VALUE}.")
+    private List<KeyDistribution> distributions;
 
     @Option(
             names = "--rounds",
@@ -109,66 +129,132 @@ final class BenchFiguresCommand extends MeasuringCommand {
             description = "Where SOFAJRaft's server was built. Default: bench/peers/target.")
     private Path peers = Path.of(System.getenv().getOrDefault("QUORATE_HOME", ""), "bench", "peers", "target");
 
+    @Option(
+            names = "--postgres-bin",
+            paramLabel = "DIR",
+            converter = Converters.Directory.class,
+            description = "Where PostgreSQL's programs are. Default: on the PATH, or else in /usr/lib/postgresql.")
+    private Path postgresBin;
+
     @Mixin
     private BenchNodes nodes;
+
+    private String setup;
+    private HeadlineReport report;
 
     @Override
     BenchResult measure() throws IOException, InterruptedException {
         systems = systems.stream().distinct().toList();
-        if (systems.isEmpty()) {
-            throw new ParameterException(command.commandLine(), "--systems needs a name");
+        if (systems.isEmpty() || distributions.isEmpty()) {
+            throw new ParameterException(command.commandLine(), "--systems and --distributions each need a name");
         }
-        String setup = setup(peerVersions());
-        LedgerPlan ledgerPlan = ledgerPlan();
-        ComparePlan plan = phasePlan();
-        List<String> conditions = CompareConditions.of(plan, systems);
-        String startedAt = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-        HeadlineReport empty = write(HeadlineReport.empty(startedAt + ": " + setup, systems));
-        HeadlineReport report = empty;
-        List<List<TrialResult>> results = new ArrayList<>();
-        for (int round = 1; round <= rounds; round++) {
-            results.add(runRound(plan, round));
-            CompareResult phases = new CompareResult(startedAt, setup, plan, List.copyOf(results), conditions);
-            write("-phases.json", Output.toJson(phases));
-            write("-phases.txt", CompareTables.text(phases));
-            report = write(empty.with(phases));
+        Optional<PostgresInstall> postgres = PostgresInstall.find(Optional.ofNullable(postgresBin));
+        List<String> versions = peerVersions(postgres);
+        LedgerPlan roomy = ledgerPlan(Map.of(), /* tables= */ true);
+        setup = setup(versions, roomy);
+        publish(HeadlineReport.empty(now() + ": " + setup, systems));
+
+        // With default memory, the servers of a third system would take the page cache that SOFAJRaft reads its tables
+        // in.
+        measureLedgers(new Ledger("-ledger-default", roomy, chosen(RAFT, SOFAJRAFT)));
+        if (systems.contains(POSTGRESQL)) {
+            measurePostgres(postgres.orElseThrow(), roomy);
         }
-        List<ComparedSystem> withLedger =
-                systems.stream().filter(LedgerComparison.SYSTEMS::contains).toList();
-        if (withLedger.isEmpty()) {
-            return report;
-        }
-        LedgerResult ledger = new LedgerComparison(ledgerPlan, output::note)
-                .run(withLedger, system -> nodes.launch(system + "-ledger").processes(), setup);
-        write("-ledger.json", Output.toJson(ledger));
-        write("-ledger.txt", LedgerReport.text(ledger));
-        return write(report.with(ledger));
+        measureLedgers(new Ledger("-ledger-default-paxos", roomy, chosen(PAXOS)));
+        Map<String, String> half = Map.of("memory", Math.max(LEAST_MEMORY_MIB, (ledgerBytes / 2) >> 20) + "MiB");
+        measureLedgers(
+                new Ledger("-ledger", ledgerPlan(half, /* tables= */ true), chosen(RAFT, PAXOS, SOFAJRAFT)),
+                new Ledger("-ledger-bytes", ledgerPlan(half, /* tables= */ false), chosen(RAFT)));
+        measurePhases("-appends", ComparedState.NONE, ComparePhase.WARM, ComparePhase.WARM_256);
+        measurePhases(
+                "-phases",
+                ComparedState.ROCKSDB,
+                ComparePhase.WARM,
+                ComparePhase.ONE,
+                ComparePhase.READS,
+                ComparePhase.KILLS);
+        return report;
     }
 
-    private List<TrialResult> runRound(ComparePlan plan, int round) throws IOException, InterruptedException {
-        output.note("round " + round + " of " + rounds);
-        List<TrialResult> trials = new ArrayList<>();
-        for (ComparedSystem system : systems) {
-            String directory = nodes.directory(system + "-round" + round).toString();
-            trials.add(
-                    new CompareTrial(system, ComparedState.ROCKSDB, plan, directory, nodes.keep()).run(output::note));
-        }
-        return trials;
+    private List<ComparedSystem> chosen(ComparedSystem... able) {
+        return systems.stream().filter(List.of(able)::contains).toList();
     }
 
-    /** A round has one kill, because the gap after a second would include the first server's restart. */
-    private ComparePlan phasePlan() {
+    /** @param suffix ends the names of its files and directories */
+    private record Ledger(String suffix, LedgerPlan plan, List<ComparedSystem> systems) {}
+
+    /** The systems of all these ledgers take turns. */
+    private void measureLedgers(Ledger... wanted) throws IOException, InterruptedException {
+        List<Ledger> ledgers =
+                Stream.of(wanted).filter(ledger -> !ledger.systems().isEmpty()).toList();
+        if (ledgers.isEmpty()) {
+            return;
+        }
+        List<LedgerComparison> comparisons = ledgers.stream()
+                .map(ledger -> new LedgerComparison(
+                        ledger.plan(),
+                        ledger.systems(),
+                        system -> nodes.launch(system + ledger.suffix()).processes(),
+                        line -> output.note(ledger.suffix().substring(1) + ", " + line)))
+                .toList();
+        List<LedgerResult> results = LedgerComparison.run(comparisons, setup);
+        for (int i = 0; i < ledgers.size(); i++) {
+            write(ledgers.get(i).suffix() + ".json", Output.toJson(results.get(i)));
+            write(ledgers.get(i).suffix() + ".txt", LedgerReport.text(results.get(i)));
+            publish(report.with(results.get(i)));
+        }
+    }
+
+    private void measurePostgres(PostgresInstall install, LedgerPlan plan) throws IOException, InterruptedException {
+        PostgresLedger.Result result;
+        try (PostgresServers servers =
+                new PostgresServers(install, nodes.launch("postgresql").processes())) {
+            result = new PostgresLedger(servers, plan, line -> output.note("postgresql: " + line)).run();
+        } catch (IOException | RuntimeException e) {
+            publish(report.withProblem("postgresql failed: " + e.getMessage()));
+            return;
+        }
+        write("-postgresql.json", Output.toJson(result));
+        publish(report.with(plan, result));
+    }
+
+    /** A system has all its rounds on the same servers, because their warm-up takes much longer than the rounds. */
+    private void measurePhases(String suffix, ComparedState state, ComparePhase... phases)
+            throws IOException, InterruptedException {
+        List<ComparedSystem> able =
+                systems.stream().filter(system -> system.supports(state)).toList();
+        if (able.isEmpty()) {
+            return;
+        }
+        String startedAt = now();
+        ComparePlan plan = phasePlan(List.of(phases));
+        List<List<TrialResult>> bySystem = new ArrayList<>();
+        for (ComparedSystem system : able) {
+            String directory = nodes.directory(system + suffix).toString();
+            bySystem.add(new CompareTrial(system, state, plan, rounds, directory, nodes.keep()).run(output::note));
+        }
+        List<List<TrialResult>> byRound = IntStream.range(0, rounds)
+                .mapToObj(round ->
+                        bySystem.stream().map(windows -> windows.get(round)).toList())
+                .toList();
+        CompareResult result = new CompareResult(startedAt, setup, plan, byRound, CompareConditions.of(plan, able));
+        write(suffix + ".json", Output.toJson(result));
+        write(suffix + ".txt", CompareTables.text(result));
+        publish(report.with(result));
+    }
+
+    private ComparePlan phasePlan(List<ComparePhase> phases) {
         return new ComparePlan(
-                List.of(ComparePhase.WARM, ComparePhase.ONE, ComparePhase.READS, ComparePhase.KILLS),
+                phases,
                 /* keys= */ 1_000_000,
                 /* coldMillis= */ 0,
-                /* warmMillis= */ scaledMillis(5),
-                /* warmupMaxMillis= */ scaledMillis(12),
+                /* warmMillis= */ scaledMillis(4),
+                /* warmupMaxMillis= */ scaledMillis(70),
                 /* steadyCompiling= */ 0.10,
                 /* settleMillis= */ 0,
                 /* transfers= */ 0,
-                /* kills= */ 1,
-                /* killIntervalMillis= */ scaledMillis(4),
+                KILLS,
+                /* killIntervalMillis= */ scaledMillis(9),
                 PEER_ELECTION_MILLIS,
                 jvmArgs(),
                 List.of(),
@@ -177,23 +263,26 @@ final class BenchFiguresCommand extends MeasuringCommand {
                 /* roundTripMillis= */ 0);
     }
 
-    /** With a large machine's default memory, the ledger would fit Quorate's cache, and SOFAJRaft's memtables would put off its compactions. */
-    private LedgerPlan ledgerPlan() throws IOException {
-        Map<String, String> settings = Map.of("memory", Math.max(LEAST_MEMORY_MIB, (ledgerBytes / 2) >> 20) + "MiB");
+    private LedgerPlan ledgerPlan(Map<String, String> settings, boolean tables) throws IOException {
         return new LedgerPlan(
                 ledgerBytes,
                 rounds,
                 /* warmupMillis= */ scaledMillis(40),
                 /* leadInMillis= */ scaledMillis(3),
-                /* windowMillis= */ scaledMillis(15),
+                /* windowMillis= */ scaledMillis(10),
                 PEER_ELECTION_MILLIS,
                 jvmArgs(),
                 List.of(),
                 peers.toAbsolutePath().toString(),
-                List.of(KeyDistribution.UNIFORM, KeyDistribution.ZIPFIAN),
+                distributions.stream().distinct().toList(),
                 /* untilCompactedMillis= */ scaledMillis(70),
                 settings,
-                NodeSettings.memoryBytes(settings, jvmArgs()));
+                NodeSettings.memoryBytes(settings, jvmArgs()),
+                tables);
+    }
+
+    private static String now() {
+        return Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
     }
 
     private long scaledMillis(int seconds) {
@@ -208,10 +297,10 @@ final class BenchFiguresCommand extends MeasuringCommand {
     }
 
     /** Returns the versions of the chosen peers, or names all that are missing. */
-    private List<String> peerVersions() throws IOException {
+    private List<String> peerVersions(Optional<PostgresInstall> postgres) throws IOException, InterruptedException {
         List<String> versions = new ArrayList<>();
         List<String> missing = new ArrayList<>();
-        if (systems.contains(ComparedSystem.SOFAJRAFT)) {
+        if (systems.contains(SOFAJRAFT)) {
             if (PeerServers.jraftHasLedger(peers)) {
                 versions.add("SOFAJRaft " + PeerServers.jraftVersion(peers).orElseThrow());
             } else {
@@ -223,7 +312,18 @@ final class BenchFiguresCommand extends MeasuringCommand {
             PeerServers.etcdVersion()
                     .ifPresentOrElse(
                             version -> versions.add("etcd " + version),
-                            () -> missing.add("there is no etcd on the PATH"));
+                            () -> missing.add(
+                                    "there is no etcd on the PATH (install Debian's etcd-server or conda-forge's etcd)"));
+        }
+        if (systems.contains(POSTGRESQL) && postgres.isEmpty()) {
+            missing.add(
+                    "there is no PostgreSQL with pgbench (install Debian's or conda-forge's postgresql, or correct --postgres-bin)");
+        } else if (systems.contains(POSTGRESQL)) {
+            try {
+                versions.add("PostgreSQL " + postgres.get().versionIn(nodes.directory()));
+            } catch (IOException e) {
+                missing.add(e.getMessage());
+            }
         }
         if (!missing.isEmpty()) {
             throw new ParameterException(
@@ -232,7 +332,7 @@ final class BenchFiguresCommand extends MeasuringCommand {
         return versions;
     }
 
-    private String setup(List<String> peerVersions) throws IOException {
+    private String setup(List<String> peerVersions, LedgerPlan roomy) throws IOException {
         List<String> parts = new ArrayList<>(List.of(command.root().version()));
         parts.addAll(peerVersions);
         kernelField("cpuinfo", "model name").ifPresent(parts::add);
@@ -241,7 +341,9 @@ final class BenchFiguresCommand extends MeasuringCommand {
                 .ifPresent(parts::add);
         parts.add(Benchmark.machine());
         parts.add(Benchmark.storage(nodes.directory()));
-        return String.join(", ", parts) + ". Every server's JVM has `" + String.join(" ", jvmArgs()) + "`.";
+        return String.join(", ", parts) + ". Every server's JVM has `" + String.join(" ", jvmArgs())
+                + "`. The ledger has " + (ledgerBytes >> 20) + " MiB, and a store's default memory is "
+                + (roomy.memoryBytes() >> 20) + " MiB.";
     }
 
     private static Optional<String> kernelField(String file, String name) throws IOException {
@@ -253,10 +355,10 @@ final class BenchFiguresCommand extends MeasuringCommand {
                 .findFirst();
     }
 
-    private HeadlineReport write(HeadlineReport report) throws IOException {
+    private void publish(HeadlineReport next) throws IOException {
+        report = next;
         write(".md", report.text());
         write(".svg", HeadlinePlot.svg(report));
-        return report;
     }
 
     private void write(String suffix, String content) throws IOException {

@@ -67,8 +67,8 @@ class LedgerResultTest {
 
     private static LedgerResult result(LedgerResult.Trial... trials) {
         List<KeyDistribution> both = List.of(KeyDistribution.values());
-        LedgerPlan plan =
-                new LedgerPlan(1 << 20, 3, 1, 1, 1, 1000, List.of(), List.of(), "peers", both, 1000, Map.of(), 1 << 25);
+        LedgerPlan plan = new LedgerPlan(
+                1 << 20, 3, 1, 1, 1, 1000, List.of(), List.of(), "peers", both, 1000, Map.of(), 1 << 25, false);
         return new LedgerResult("now", "a machine", plan, List.of(trials), List.of(), List.of());
     }
 
@@ -89,6 +89,7 @@ class LedgerResultTest {
                         .map(figures -> new LedgerResult.Round(figures, List.of(0.5), 0.1, true, 1))
                         .toList(),
                 distribution,
-                new LedgerResult.Total(rates.length, 1000, mean, 10, 300, 0, compactions));
+                new LedgerResult.Total(rates.length, 1000, mean, 10, 300, 0, compactions),
+                new DiskUse(2 << 20, 3 << 20));
     }
 }

@@ -1,6 +1,6 @@
 package io.quorate.cli.bench.report;
 
-import static io.quorate.cli.bench.compare.ComparedSystem.ETCD;
+import static io.quorate.cli.bench.compare.ComparedSystem.POSTGRESQL;
 import static io.quorate.cli.bench.compare.ComparedSystem.RAFT;
 import static io.quorate.cli.bench.compare.ComparedSystem.SOFAJRAFT;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,9 +10,13 @@ import io.quorate.cli.bench.compare.ComparePlan;
 import io.quorate.cli.bench.compare.CompareResult;
 import io.quorate.cli.bench.compare.ComparedState;
 import io.quorate.cli.bench.compare.ComparedSystem;
+import io.quorate.cli.bench.compare.DiskUse;
 import io.quorate.cli.bench.compare.LedgerPlan;
 import io.quorate.cli.bench.compare.LedgerResult;
+import io.quorate.cli.bench.compare.PostgresLedger;
+import io.quorate.cli.bench.compare.PostgresLedger.Window;
 import io.quorate.cli.bench.compare.TrialResult;
+import io.quorate.cli.bench.compare.WarmUp;
 import io.quorate.cli.bench.failover.LeaderChanges;
 import io.quorate.cli.bench.measure.PutFigures;
 import io.quorate.cli.bench.workload.KeyDistribution;
@@ -27,7 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
 class HeadlineReportTest {
-    private static final HeadlineReport EMPTY = HeadlineReport.empty("a <b> machine", List.of(RAFT, SOFAJRAFT, ETCD));
+    private static final HeadlineReport EMPTY =
+            HeadlineReport.empty("a <b> machine", List.of(RAFT, SOFAJRAFT, POSTGRESQL));
+    private static final DiskUse DISK = new DiskUse(1500L << 20, 2000L << 20);
 
     @Test
     void aLoadHasTheMedianAndTheRangeOfItsRounds() {
@@ -36,26 +42,58 @@ class HeadlineReportTest {
         assertThat(lines(report))
                 .startsWith("a <b> machine")
                 .containsSubsequence(
-                        "| Load | Raft | SOFAJRaft | etcd |",
+                        "| Load | Raft | SOFAJRaft | PostgreSQL |",
                         "|---|---|---|---|",
                         "| One writer, writes/s | 1,200 (900-3,000) | - | - |",
                         "| Linearizable reads/s | 12,000 (9,000-30,000) | - | - |",
-                        "| Gap after a leader's kill, ms | 120 (90.0-300) | - | - |",
+                        "| Gap after a leader's kill, median of 3, ms | 120 (90.0-300) | - | - |",
                         "| Acknowledged writes lost in the kills | 0 of 30 | - | - |");
         assertThat(report.whyUnfinished()).isEmpty();
     }
 
     @Test
-    void theLedgerComesFirstWithTheTotalOfItsRounds() {
-        HeadlineReport report = EMPTY.with(phases(trial(900, 0))).with(ledger());
+    void theLedgerHasTheTotalOfItsRoundsBesideWhatItLeftUnpaid() {
+        HeadlineReport report = EMPTY.with(ledger()).with(phases(trial(900, 0)));
 
         assertThat(lines(report))
                 .containsSubsequence(
-                        "| Ledger of 1024 MiB, Zipfian, transfers/s | 500 (300-900) | 1,000 (600-2,000) | - |",
+                        "| Ledger on tables, default memory, Zipfian, transfers/s | 500 (300-900); unpaid: an unfinished cycle, +2 MiB of SST files | 1,000 (600-2,000); unpaid: an unfinished cycle, +2 MiB of SST files | - |",
+                        "| Ledger on tables, default memory, a store's peak on disk, MiB | 1,500; 2,000 in all | 1,500; 2,000 in all | - |",
                         "| One writer, writes/s | 900 | - | - |",
-                        "| Ledger of 1024 MiB, Zipfian, median round, transfers/s | 800 | 1,600 | - |",
-                        "| Ledger of 1024 MiB, Zipfian, measured; compacted; tables' growth | 60 s; 7 MiB; 2 MiB | 60 s; 7 MiB; 2 MiB | - |");
+                        "| Ledger on tables, default memory, Zipfian, median round, transfers/s | 800 | 1,600 | - |",
+                        "| Ledger on tables, default memory, Zipfian, measured; compacted; tables' growth | 60 s; 7 MiB; 2 MiB | 60 s; 7 MiB; 2 MiB | - |");
         assertThat(report.text()).contains("raft/zipfian: --until-compacted ran out in the last round");
+    }
+
+    @Test
+    void systemsThatRanApartShareTheirRow() {
+        LedgerPlan plan = plan(KeyDistribution.UNIFORM);
+        Window window = new Window(70, 9);
+        PostgresLedger.Result postgres = new PostgresLedger.Result(Map.of(), 64, List.of(window), window, DISK, 6, "");
+
+        assertThat(lines(EMPTY.with(uniform(RAFT, 3 << 20)).with(plan, postgres).with(uniform(SOFAJRAFT, 201 << 20))))
+                .containsSubsequence(
+                        "| Ledger on tables, default memory, transfers/s | 500 | 500; unpaid: +200 MiB of SST files | 70; unpaid: a checkpoint of 6 s |",
+                        "| Ledger on tables, default memory, p99, ms | 2.00 | 2.00 | 9.00; 64 clients |");
+    }
+
+    @Test
+    void theGapIsTheMedianOfOneTrialsKillsAndAColdLoadIsMarked() {
+        TrialResult trial = new TrialResult(
+                RAFT,
+                ComparedState.ROCKSDB,
+                Map.of(ComparePhase.ONE, load(900)),
+                Map.of(),
+                Map.of(ComparePhase.ONE, new WarmUp.Result(false, 70, 0.3, 0)),
+                Map.of(ComparePhase.KILLS, LeaderChanges.Gaps.of(List.of(900.0, 100.0, 200.0), 0)),
+                List.of(),
+                new LeaderChanges.ReadBack(10, 0),
+                List.of());
+
+        assertThat(lines(EMPTY.with(phases(trial))))
+                .contains(
+                        "| One writer, writes/s | 900; not warm | - | - |",
+                        "| Gap after a leader's kill, median of 3, ms | 200 (100-900) | - | - |");
     }
 
     @Test
@@ -66,7 +104,6 @@ class HeadlineReportTest {
         assertThat(lines(report))
                 .contains(
                         "| One writer, writes/s | 900 | - | - |",
-                        "| Rounds that reached the kill | 1 of 2 | - | - |",
                         "| Acknowledged writes lost in the kills | 2 of 20 | - | - |",
                         "- **Problem:** raft/rocksdb failed: no leader");
         assertThat(report.whyUnfinished().orElseThrow()).contains("no leader", "lost 2 acknowledged writes");
@@ -81,7 +118,7 @@ class HeadlineReportTest {
         assertThat(select(svg, "(//*[@class='range'])[2]/@x2 - (//*[@class='range'])[2]/@x1"))
                 .isEqualTo("119");
         assertThat(svg).contains("transfers/s (more is better)", "p99, ms (less is better)");
-        assertThat(select(svg, "count(//*[@class='etcd'])")).isEqualTo("0");
+        assertThat(select(svg, "count(//*[@class='postgresql'])")).isEqualTo("0");
     }
 
     private static String select(String svg, String path) throws XPathExpressionException {
@@ -115,17 +152,50 @@ class HeadlineReportTest {
     }
 
     private static CompareResult phases(TrialResult... rounds) {
-        ComparePlan plan = new ComparePlan(List.of(), 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, List.of(), List.of(), "", false, 0);
+        ComparePlan plan = new ComparePlan(
+                List.of(ComparePhase.ONE, ComparePhase.READS, ComparePhase.KILLS),
+                1,
+                1,
+                1,
+                1,
+                1,
+                1,
+                1,
+                3,
+                1,
+                1,
+                List.of(),
+                List.of(),
+                "",
+                false,
+                0);
         return new CompareResult(
                 "now", "here", plan, Stream.of(rounds).map(List::of).toList(), List.of());
     }
 
+    private static LedgerPlan plan(KeyDistribution keys) {
+        return new LedgerPlan(1 << 30, 3, 1, 1, 1, 1, List.of(), List.of(), "", List.of(keys), 1, Map.of(), 1, true);
+    }
+
+    /** A ledger whose rounds ended with a compaction cycle. */
+    private static LedgerResult uniform(ComparedSystem system, long tableBytesAfter) {
+        LedgerResult.Compactions work = new LedgerResult.Compactions(1, true, true, 7 << 20, 1 << 20, tableBytesAfter);
+        LedgerResult.Trial trial = new LedgerResult.Trial(
+                system,
+                1,
+                1,
+                "",
+                List.of(new LedgerResult.Round(load(500), List.of(), 0, true, 20)),
+                KeyDistribution.UNIFORM,
+                new LedgerResult.Total(20, 1, 500, 2, 1, 0, work),
+                DISK);
+        return new LedgerResult("now", "here", plan(KeyDistribution.UNIFORM), List.of(trial), List.of(), List.of());
+    }
+
     private static LedgerResult ledger() {
-        List<KeyDistribution> keys = List.of(KeyDistribution.ZIPFIAN);
-        LedgerPlan plan = new LedgerPlan(1 << 30, 3, 1, 1, 1, 1, List.of(), List.of(), "", keys, 1, Map.of(), 1);
         List<LedgerResult.Trial> trials =
                 List.of(transfers(RAFT, 500, 900, 800, 300), transfers(SOFAJRAFT, 1000, 2000, 1600, 600));
-        return new LedgerResult("now", "here", plan, trials, List.of(), List.of());
+        return new LedgerResult("now", "here", plan(KeyDistribution.ZIPFIAN), trials, List.of(), List.of());
     }
 
     private static LedgerResult.Trial transfers(ComparedSystem system, double total, double... rates) {
@@ -134,6 +204,13 @@ class HeadlineReportTest {
                 .toList();
         LedgerResult.Compactions work = new LedgerResult.Compactions(0, true, false, 7 << 20, 1 << 20, 3 << 20);
         return new LedgerResult.Trial(
-                system, 1, 1, "", rounds, KeyDistribution.ZIPFIAN, new LedgerResult.Total(60, 1, total, 2, 1, 0, work));
+                system,
+                1,
+                1,
+                "",
+                rounds,
+                KeyDistribution.ZIPFIAN,
+                new LedgerResult.Total(60, 1, total, 2, 1, 0, work),
+                DISK);
     }
 }
