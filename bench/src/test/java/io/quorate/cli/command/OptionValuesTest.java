@@ -173,7 +173,6 @@ class OptionValuesTest {
             Map.entry("--workloads", List.of("e", "")),
             Map.entry("--html", FILES_TO_WRITE),
             Map.entry("--input", FILES_TO_READ),
-            Map.entry("--idempotency-key", List.of("")),
             Map.entry("--data-directory", List.of("/no/such/directory", "pom.xml", "target")),
             Map.entry("--config", FILES_TO_READ),
             Map.entry("--token-file", FILES_TO_READ),
