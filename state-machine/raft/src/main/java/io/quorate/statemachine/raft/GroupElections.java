@@ -4,6 +4,8 @@ import io.quorate.statemachine.raft.compat.PauseAwareTimeouts;
 import io.quorate.statemachine.raft.election.Campaign;
 import io.quorate.statemachine.raft.election.ElectionCrowd;
 import io.quorate.statemachine.raft.election.FirstCandidate;
+import io.quorate.statemachine.raft.election.Heirs;
+import io.quorate.statemachine.raft.election.LaggingLeader;
 import io.quorate.statemachine.raft.election.LeaderSilence;
 import io.quorate.statemachine.raft.election.Resignation;
 import io.quorate.statemachine.raft.election.Succession;
@@ -11,6 +13,7 @@ import io.quorate.statemachine.raft.group.ElectionTimes;
 import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.statemachine.raft.group.RatisNode;
 import io.quorate.statemachine.raft.heartbeat.ReportedSlowdown;
+import io.quorate.statemachine.raft.replication.RaftContext;
 import io.quorate.topology.Peer;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.resource.Slowdown;
@@ -31,13 +34,14 @@ final class GroupElections {
     private final Resignation resignation;
     private final Succession succession;
     private final FirstCandidate first;
+    private final LaggingLeader lagging;
 
     /** Whether a client has asked for this group since it last learned of a leader. */
     private volatile boolean wanted;
 
-    GroupElections(RaftView view, UUID group, RatisNode node, Campaign campaign, ElectionCrowd crowd) {
-        this.view = view;
-        this.node = node;
+    GroupElections(RaftContext shard, UUID group, Campaign campaign, ElectionCrowd crowd) {
+        this.view = shard.view();
+        this.node = shard.node();
         this.campaign = campaign;
         this.crowd = crowd;
         this.leaderSlowdown = new ReportedSlowdown(node.times().longest());
@@ -47,6 +51,12 @@ final class GroupElections {
         this.resignation = new Resignation(view, group, node.peers());
         this.succession = new Succession(view, group, node.peers(), node.executors(), this::hasLost, this::succeed);
         this.first = new FirstCandidate(view, group);
+        this.lagging = new LaggingLeader(
+                view,
+                group,
+                node.peers(),
+                new Heirs(shard, campaign),
+                check -> succession.later(LaggingLeader.CHECK_MILLIS, check));
     }
 
     /** A follower waits longer only for a slow leader, and not because some other node is slow. */
@@ -63,7 +73,9 @@ final class GroupElections {
                 times::trustMillis, times::longestMillis, times.slowdown(), () -> wanted, first::claim);
     }
 
-    void leaderChanged() {
+    /** @param elected whether this replica is the new leader */
+    void leaderChanged(boolean elected) {
+        lagging.leaderChanged(elected);
         wanted = false;
         leaderSlowdown.set(Slowdown.NONE, System.nanoTime());
     }
@@ -106,8 +118,16 @@ final class GroupElections {
 
     /** The node at an address has ended, resigned, fallen silent or is starved of CPU. */
     void nodeGone(String address) {
-        if (view.leader().filter(leader -> leader.address().equals(address)).isPresent()) {
+        view.leader().filter(leader -> leader.address().equals(address)).ifPresent(leader -> {
+            lagging.leaderLost(leader.id());
             crowd.succeed(succession.attemptAgainst(address));
+        });
+    }
+
+    /** Another node answers again. With many groups, their permits decide when each one elects. */
+    void nodeBack() {
+        if (!crowd.isCrowded()) {
+            succession.resume();
         }
     }
 
@@ -117,7 +137,7 @@ final class GroupElections {
 
     /** The leader may have been heard again while the other voters were asked. */
     private void succeed(PeerId leader) {
-        if (view.leader().map(Peer::address).filter(this::hasLost).isPresent()) {
+        if (view.leader().map(Peer::address).map(this::hasLost).orElse(true)) {
             campaign.against(leader);
         }
     }

@@ -51,6 +51,9 @@ final class OtherNodes implements NodeWatch {
 
         /** The process at an address has ended; does not block. */
         void nodeGone(String address);
+
+        /** A node answers again, and Ratis' next message to it does not wait for a connection's backoff. Does not block. */
+        void nodeBack();
     }
 
     /** Looks at nobody, and tells nobody of the leaders here, until {@link #start}. */
@@ -145,7 +148,12 @@ final class OtherNodes implements NodeWatch {
         List<PeerId> unconnected =
                 there.stream().filter(peer -> !dialer.isEstablished(peer)).toList();
         try {
-            executors.workers().execute(() -> safely(() -> unconnected.forEach(ratis::renew)));
+            executors
+                    .workers()
+                    .execute(() -> safely(() -> {
+                        unconnected.forEach(ratis::renew);
+                        shards.nodeBack();
+                    }));
         } catch (RejectedExecutionException closed) {
             log.debug("[{}] the host is closed", self, closed);
         }

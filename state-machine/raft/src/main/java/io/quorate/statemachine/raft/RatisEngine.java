@@ -438,6 +438,11 @@ final class RatisEngine implements PortEngine, OtherNodes.Shards {
         all().forEach(group -> group.elections().nodeGone(address));
     }
 
+    @Override
+    public void nodeBack() {
+        all().forEach(group -> group.elections().nodeBack());
+    }
+
     private void syncFailed(RaftGroupId group, SyncFailedException failure) {
         find(group.getUuid()).ifPresent(open -> open.syncFailed(failure));
         if (failure instanceof MustReopenException) {

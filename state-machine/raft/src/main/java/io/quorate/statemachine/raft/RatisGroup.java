@@ -153,7 +153,7 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         @Override
         public void notifyLeaderChanged(RaftGroupMemberId member, RaftPeerId newLeader) {
             super.notifyLeaderChanged(member, newLeader);
-            elections.leaderChanged();
+            elections.leaderChanged(member.getPeerId().equals(newLeader));
             if (!member.getPeerId().equals(newLeader)) {
                 view.leader().map(Peer::address).ifPresent(node.nodes()::watch);
             }
@@ -183,7 +183,7 @@ final class RatisGroup implements ConsensusGroup, CheckpointService.Group {
         this.probe = new ReadProbe(view, group, node.peers(), senders);
         senders.reportTo(probe);
         this.campaign = new Campaign(context);
-        this.elections = new GroupElections(view, group, node, campaign, this.resources.crowd());
+        this.elections = new GroupElections(context, group, campaign, this.resources.crowd());
         Executor workers = node.executors().workers();
         Duration election = node.times().longest();
         this.membership = new RatisMembership(context, driver, workers);

@@ -37,7 +37,7 @@ public final class Campaign {
      * lead. Waits for the disk.
      */
     public void against(PeerId leader) {
-        boolean still = view.leader().map(Peer::id).filter(leader::equals).isPresent();
+        boolean still = view.leader().map(Peer::id).map(leader::equals).orElseGet(this::awaitsElection);
         if (!still || shard.health().problem().isPresent()) {
             return;
         }
@@ -50,6 +50,14 @@ public final class Campaign {
                 view.self(),
                 leader);
         begin(leader, last.get().toProto());
+    }
+
+    /** Returns true for a follower whose election timeout has made it forget the leader of its current term. */
+    private boolean awaitsElection() {
+        return view.division().getInfo().isFollower()
+                && view.lastEntry()
+                        .filter(last -> last.getTerm() == view.term())
+                        .isPresent();
     }
 
     /** Begins the first election of a group that was just founded; a no-op if there has been one. Waits for the disk. */

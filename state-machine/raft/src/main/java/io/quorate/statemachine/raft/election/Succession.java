@@ -51,6 +51,10 @@ public final class Succession {
     private final Predicate<String> gone;
     private final Consumer<PeerId> campaign;
 
+    private volatile Optional<Lost> lost = Optional.empty();
+
+    private record Lost(Peer leader, long term) {}
+
     /**
      * @param gone whether this voter has lost the leader at an address: its port takes no connection, or it has timed out
      * @param campaign begins an election against a leader; may block
@@ -107,6 +111,19 @@ public final class Succession {
         work(() -> takeTurn(address));
     }
 
+    /**
+     * Tries again to replace the last lost leader, if no election has followed. Call this when a node returns: it may complete a majority,
+     * and lack the log to be elected itself. Does not block.
+     */
+    public void resume() {
+        lost.ifPresent(last -> work(() -> {
+            boolean unheard = view.leader().isEmpty() || gone.test(last.leader().address());
+            if (unheard && view.term() == last.term()) {
+                takeTurn(last);
+            }
+        }));
+    }
+
     private void work(Runnable task) {
         try {
             executors.workers().execute(() -> {
@@ -122,7 +139,7 @@ public final class Succession {
     }
 
     /** Runs a task after a delay, which is longer while the node is short of CPU. */
-    private void later(long millis, Runnable task) {
+    public void later(long millis, Runnable task) {
         try {
             long delay = Timeout.RETRY.of(millis, executors.threads().cpu().slowdown());
             executors.scheduler().schedule(() -> work(task), delay, TimeUnit.MILLISECONDS);
@@ -136,7 +153,13 @@ public final class Succession {
         if (dead.isEmpty()) {
             return;
         }
-        PeerId leader = dead.get().id();
+        Lost last = new Lost(dead.get(), view.term());
+        lost = Optional.of(last);
+        takeTurn(last);
+    }
+
+    private void takeTurn(Lost last) {
+        PeerId leader = last.leader().id();
         GroupVoters members = view.members();
         List<PeerId> heirs = members.voters().all().stream()
                 .filter(id -> !id.equals(leader))
@@ -145,7 +168,7 @@ public final class Succession {
                 .toList();
         int turn = heirs.indexOf(view.self());
         if (turn >= 0) {
-            Agreement agreement = new Agreement(dead.get(), view.term());
+            Agreement agreement = new Agreement(last.leader(), last.term());
             agreement.askBehind(heirs.subList(0, turn));
         }
     }
@@ -191,7 +214,7 @@ public final class Succession {
         }
 
         private void ask(int times) {
-            boolean still = view.leader().map(Peer::id).filter(leader::equals).isPresent();
+            boolean still = view.leader().map(Peer::id).map(leader::equals).orElse(true);
             if (!still || view.term() != term || begun.get()) {
                 return;
             }
@@ -205,7 +228,7 @@ public final class Succession {
             }
             if (times > 1) {
                 later(ASK_AGAIN_MILLIS, () -> ask(times - 1));
-            } else if (gone.test(address)) {
+            } else if (view.leader().isPresent() && gone.test(address)) {
                 later(ASK_SLOWLY_MILLIS, () -> ask(1));
             }
         }

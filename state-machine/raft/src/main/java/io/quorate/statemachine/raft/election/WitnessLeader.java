@@ -1,9 +1,7 @@
 package io.quorate.statemachine.raft.election;
 
 import io.quorate.statemachine.raft.replication.RaftContext;
-import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.topology.Peer;
-import io.quorate.topology.Role;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -22,7 +20,7 @@ public final class WitnessLeader {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RaftContext shard;
-    private final Campaign campaign;
+    private final Heirs handOver;
     private CompletableFuture<?> trying = CompletableFuture.completedFuture(null);
     private long triedNanos = System.nanoTime() - PAUSE_NANOS;
     private int tries;
@@ -31,7 +29,7 @@ public final class WitnessLeader {
 
     public WitnessLeader(RaftContext shard, Campaign campaign) {
         this.shard = shard;
-        this.campaign = campaign;
+        this.handOver = new Heirs(shard, campaign);
     }
 
     /** Called every few milliseconds; does not block. What fails is tried again, with each heir in turn. */
@@ -40,7 +38,7 @@ public final class WitnessLeader {
             quietNanos = nowNanos;
             return;
         }
-        List<Peer> heirs = heirs();
+        List<Peer> heirs = handOver.heirs();
         if (nowNanos - quietNanos >= WARNING_NANOS) {
             quietNanos = nowNanos;
             log.warn(
@@ -52,36 +50,7 @@ public final class WitnessLeader {
         }
         if (!heirs.isEmpty() && trying.isDone() && nowNanos - triedNanos >= PAUSE_NANOS) {
             triedNanos = nowNanos;
-            trying = handTo(heirs.get(Math.floorMod(tries++, heirs.size())));
+            trying = handOver.handTo(heirs.get(Math.floorMod(tries++, heirs.size())));
         }
-    }
-
-    /** Voters with data that have the whole log; none unless this replica leads. */
-    private List<Peer> heirs() {
-        return shard.view()
-                .open()
-                .filter(division -> division.getInfo().isLeader())
-                .map(division -> Math.max(
-                        division.getRaftLog().getFlushIndex(),
-                        division.getRaftConf().getLogEntryIndex()))
-                .map(last -> shard.view().peers().stream()
-                        .filter(peer ->
-                                peer.role() == Role.VOTER && shard.senders().matchIndex(peer.id()) >= last)
-                        .toList())
-                .orElse(List.of());
-    }
-
-    private CompletableFuture<?> handTo(Peer heir) {
-        return shard.node()
-                .peers()
-                .runs(heir, shard.descriptor().groupId())
-                .thenAcceptAsync(
-                        running -> {
-                            if (running == PeerCalls.Running.RUNS
-                                    && shard.view().leads()) {
-                                campaign.handTo(heir.id());
-                            }
-                        },
-                        shard.node().executors().workers());
     }
 }

@@ -92,6 +92,23 @@ class SuccessionTest {
         Awaitility.await("a campaign").atMost(PATIENCE).until(() -> !campaigns.isEmpty());
     }
 
+    @Test
+    void aVoterThatHasForgottenItsLeaderCampaignsWhenAnotherReturnsAndAgrees() {
+        group.follow("b");
+        succession.nodeGone(ADDRESS);
+        asked(10);
+        group.followNobody();
+
+        succession.resume();
+
+        List<TestPeers.AskedForLeader> all = asked(20);
+        assertThat(campaigns).isEmpty();
+        all.get(10).answer().complete(true);
+        sayThatTheOtherHas(999);
+        Awaitility.await("a campaign").atMost(PATIENCE).until(() -> !campaigns.isEmpty());
+        assertThat(campaigns).containsExactly(TestGroup.id("b"));
+    }
+
     /** Of so many that their turns would last longer than anybody waits here. */
     @Test
     void nobodyWaitsForTheTurnsOfThoseThatHaveLess() {

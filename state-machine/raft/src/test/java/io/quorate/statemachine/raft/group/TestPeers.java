@@ -4,7 +4,9 @@ import io.quorate.statemachine.shard.peer.PeerCalls;
 import io.quorate.topology.Peer;
 import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
@@ -18,6 +20,7 @@ public final class TestPeers implements PeerCalls {
 
     private final List<Asked> open = new ArrayList<>();
     private final List<AskedForLeader> openForLeader = new ArrayList<>();
+    private final Map<Peer, Long> applied = new HashMap<>();
 
     @Override
     public synchronized CompletableFuture<LogState> logState(Peer peer, UUID group, long index) {
@@ -55,6 +58,18 @@ public final class TestPeers implements PeerCalls {
     @Override
     public CompletableFuture<Running> runs(Peer peer, UUID group) {
         throw new AssertionError("nobody asks here whether it runs");
+    }
+
+    /** Until this is called for a peer, the question for its applied index fails. */
+    public synchronized void setApplied(Peer peer, long index) {
+        applied.put(peer, index);
+    }
+
+    @Override
+    public synchronized CompletableFuture<Long> appliedIndex(Peer peer, UUID group) {
+        return applied.containsKey(peer)
+                ? CompletableFuture.completedFuture(applied.get(peer))
+                : CompletableFuture.failedFuture(new IllegalStateException("no answer"));
     }
 
     public synchronized List<AskedForLeader> openForLeader() {
