@@ -53,6 +53,7 @@ class BenchCompareTest {
                 "compare --systems postgresql | bench figures",
                 "ycsb --systems raft-grpc | raft, paxos or etcd",
                 "ycsb --systems sofajraft | raft, paxos or etcd",
+                "ycsb --systems postgresql | raft, paxos or etcd",
                 "ycsb --workloads , | --workloads",
                 "ycsb --clients 5000 | at most 4096",
                 "growth --keys 10,1 | must not fall",

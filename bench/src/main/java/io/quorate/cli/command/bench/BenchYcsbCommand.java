@@ -101,6 +101,7 @@ final class BenchYcsbCommand implements Callable<Integer> {
         refuseIf(
                 systems.contains(ComparedSystem.SOFAJRAFT) || systems.contains(ComparedSystem.RAFT_GRPC),
                 "--systems: YCSB runs on raft, paxos or etcd");
+        refuseIf(systems.contains(ComparedSystem.POSTGRESQL), "--systems takes raft, paxos or etcd");
         refuseIf(workloads.isEmpty(), "--workloads needs a name");
         refuseIf(clients > MAX_CLIENTS, "--clients must be at most " + MAX_CLIENTS + ", but is " + clients);
         Set<ComparedSystem> chosen = new LinkedHashSet<>(
