@@ -21,8 +21,8 @@ final class MessageBatches {
     private static final int MAX_BATCH_MESSAGES = 2048;
 
     private static final int MAX_SCANNED_BYTES = 1 << 20;
-    /** The most that a message's origin, id and framing take. */
-    private static final int ENVELOPE_BYTES = 36;
+    /** The most that a message's origin, id, time and framing take. */
+    private static final int ENVELOPE_BYTES = 44;
 
     /** The batch of one cursor. */
     private static final class Filling {
@@ -43,7 +43,10 @@ final class MessageBatches {
             full = !messages.isEmpty() && (bytes > cursor.maxBytes() || messages.size() == MAX_BATCH_MESSAGES);
             if (!full) {
                 messages.add(new Message(
-                        message.origin(), message.id(), message.request().compact()));
+                        message.origin(),
+                        message.id(),
+                        message.sentMillis(),
+                        message.request().compact()));
             }
         }
 
@@ -88,7 +91,7 @@ final class MessageBatches {
 
     /** Reads on from the first cursor, and finishes each batch whose cursor it reaches. */
     private void scan(StateView view) {
-        MessageQueue.scan(view, scanned, pending -> visit(pending.message()));
+        MessageQueue.scan(view, scanned, this::visit);
         open.stream()
                 .filter(filling -> !more || !filling.cursor.after().isAfter(scanned))
                 .forEach(filling -> filling.finish(scanned, more));

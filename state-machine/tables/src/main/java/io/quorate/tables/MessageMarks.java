@@ -22,7 +22,12 @@ import java.util.function.Predicate;
  * of a split keep all marks. A mark names its keys, because a changed route may bring older messages for other keys.
  */
 final class MessageMarks {
-    private record Mark(Bytes keys, Id last) {}
+    private record Mark(Bytes keys, Id last, long sentMillis) {
+        /** The time comes first, because a sender that starts on an old image of its disk uses its ids again. */
+        boolean reaches(Message message) {
+            return message.sentMillis() == sentMillis ? !message.id().isAfter(last) : message.sentMillis() < sentMillis;
+        }
+    }
 
     private record Marks(List<Mark> marks) {
         static final Codec<Marks> CODEC = Codecs.NEWEST.of(Marks.class);
@@ -32,7 +37,7 @@ final class MessageMarks {
     private final Bytes keysOfBatch;
     private final Map<UUID, List<Mark>> stored = new HashMap<>();
     private final Map<Bytes, Predicate<Bytes>> decoded = new HashMap<>();
-    private final Map<UUID, Id> reached = new LinkedHashMap<>();
+    private final Map<UUID, Message> reached = new LinkedHashMap<>();
 
     MessageMarks(StateTransaction transaction, Bytes keysOfBatch) {
         this.transaction = transaction;
@@ -52,7 +57,7 @@ final class MessageMarks {
 
     boolean isRepeat(Message message, Bytes routingKey) {
         for (Mark mark : of(message.origin())) {
-            if (!message.id().isAfter(mark.last())
+            if (mark.reaches(message)
                     && decoded.computeIfAbsent(mark.keys(), MessageSender::decodeKeys)
                             .test(routingKey)) {
                 return true;
@@ -63,14 +68,14 @@ final class MessageMarks {
 
     /** Notes a message that was no repeat, and has now been handled. */
     void handled(Message message) {
-        reached.put(message.origin(), message.id());
+        reached.put(message.origin(), message);
     }
 
     void store() {
         reached.forEach((origin, last) -> {
             List<Mark> marks = new ArrayList<>(of(origin));
             marks.removeIf(mark -> mark.keys().equals(keysOfBatch));
-            marks.add(new Mark(keysOfBatch, last));
+            marks.add(new Mark(keysOfBatch, last.id(), last.sentMillis()));
             transaction.put(key(origin), Marks.CODEC.encode(new Marks(marks)));
         });
     }

@@ -56,9 +56,6 @@ final class MessageQueue {
         static final Codec<Stalled> CODEC = Codecs.NEWEST.of(Stalled.class);
     }
 
-    /** A stored message. */
-    record Pending(Message message, long sentMillis) {}
-
     private MessageQueue() {}
 
     /** Returns empty if the shard has never sent a message. */
@@ -145,19 +142,18 @@ final class MessageQueue {
     }
 
     /** Visits the messages after an id, until the visitor returns false. */
-    static void scan(StateView view, Id after, Predicate<Pending> visitor) {
+    static void scan(StateView view, Id after, Predicate<Message> visitor) {
         view.scan(StoreKeys.successor(key(after)), END, (key, row) -> {
             TupleReader id = new TupleReader(StoreKeys.tail(key, PREFIX.length()));
             TupleReader in = new TupleReader(row);
             UUID origin = in.uuid();
             long sentMillis = in.integer();
-            return visitor.test(
-                    new Pending(new Message(origin, new Id(id.integer(), (int) id.integer()), in.rest()), sentMillis));
+            return visitor.test(new Message(origin, new Id(id.integer(), (int) id.integer()), sentMillis, in.rest()));
         });
     }
 
-    static Optional<Pending> oldest(StateView view) {
-        List<Pending> found = new ArrayList<>(1);
+    static Optional<Message> oldest(StateView view) {
+        List<Message> found = new ArrayList<>(1);
         if (head(view).filter(head -> head.messages() > 0).isPresent()) {
             scan(view, Id.NONE, pending -> !found.add(pending));
         }

@@ -81,7 +81,7 @@ final class MessageRequests {
                         || MessageQueue.head(view).isPresent()
                         || IndexEntries.hasAtLeast(view, StoreKeys.start(StoreKeys.MARKS), 1),
                 MessageQueue.head(view).map(MessageQueue.Head::messages).orElse(0L),
-                MessageQueue.oldest(view).map(MessageQueue.Pending::sentMillis),
+                MessageQueue.oldest(view).map(Messages.Message::sentMillis),
                 RefusedMessages.count(view));
     }
 }

@@ -18,6 +18,11 @@ class PlantedMessageBugsTest {
         A_REPEAT_IS_APPLIED(RANDOM, "MessageReceiver", "marks.store();", ""),
         THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "MessageQueue", "old.timeline() == timeline", "true"),
         A_LANE_SKIPS_WHAT_HAS_FAILED(RANDOM, "Lane", "done.isEmpty() ? after :", "done.isEmpty() ? batch.last() :"),
+        A_MARK_IGNORES_THE_TIME(
+                "aSenderThatStartsOnAnOldImageOfItsDiskLosesNoNewMessage",
+                "MessageMarks",
+                "message.sentMillis() == sentMillis",
+                "true"),
         A_MARK_COVERS_ALL_KEYS(
                 "aKeyThatMovesToAnotherReceiverGetsItsOlderMessages",
                 "MessageMarks",

@@ -263,7 +263,7 @@ class JsonCallsTest {
         try (ShardDriver shard = ShardDriver.of(Mail::new, 2)) {
             LoggedCommands commands = new LoggedCommands(() -> Optional.of(client(shard)));
             Bytes arrive = Mail.SCHEMA.encode(new Mail.Arrive("ann", "bob", "hi", true));
-            Messages.Message message = new Messages.Message(new UUID(1, 2), new Messages.Id(3, 0), arrive);
+            Messages.Message message = new Messages.Message(new UUID(1, 2), new Messages.Id(3, 0), 4, arrive);
 
             assertFails(Reason.UNKNOWN_REQUEST, "only the application", () -> prepare(shard, "Arrive", "{}"));
             assertThat(await(TableService.of(List.of(client(shard))).describe()).operations())

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.TableClient;
+import io.quorate.tables.wire.Messages;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Mail.Letter;
 import io.quorate.tests.tables.Mail.Letters;
@@ -18,6 +19,7 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.ship.OwnedKeys;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -219,6 +221,37 @@ class MessageDeliveryTest {
                     .sum();
             assertThat(rows - 2 * 300).as("all but the letters and their index").isLessThanOrEqualTo(2 * 6);
         }
+    }
+
+    @Test
+    void aSenderThatStartsOnAnOldImageOfItsDiskLosesNoNewMessage() {
+        try (ShardDriver sender = ShardDriver.of(Mail::new);
+                ShardDriver image = ShardDriver.of(Mail::new);
+                ShardDriver receiver = ShardDriver.of(Mail::new)) {
+            List.of(sender, image).forEach(shard -> post(shard, "before"));
+            List.of("lost 1", "lost 2").forEach(text -> post(sender, text));
+            deliver(sender, receiver);
+
+            image.moveWallClock(Duration.ofMinutes(1));
+            post(image, "after");
+            deliver(image, receiver);
+
+            assertThat(TableClient.of(Mail.SCHEMA, receiver.route()).call(new Letters()))
+                    .extracting(Letter::text)
+                    .containsExactly("before", "lost 1", "lost 2", "after");
+        }
+    }
+
+    private static void post(ShardDriver shard, String text) {
+        shard.apply(Mail.SCHEMA.encode(new Post("ann", "zoe", List.of(text))));
+    }
+
+    private static void deliver(ShardDriver sender, ShardDriver receiver) {
+        Bytes keys = OwnedKeys.ALL.encode();
+        Bytes query = new Messages.Collect(List.of(new Messages.Cursor(keys, Messages.Id.NONE, 1000))).encode();
+        Messages.Batch batch =
+                Messages.Collected.CODEC.decode(sender.query(query)).batches().get(0);
+        receiver.apply(new Messages.Deliver(keys, batch.messages()).encode());
     }
 
     @Test

@@ -106,7 +106,8 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
         List<Route> own = reading.of(shard);
         if (routed && !reading.has(shard)) {
             receivers = Optional.empty();
-            routeProblem = Optional.of("it is in no route; a copy of a route's shard delivers nothing");
+            routeProblem = Optional.of(
+                    "it is in no route, and delivers nothing until it is; that is right for a restored copy");
             return;
         } else if (own.size() > 1) {
             receivers = Optional.empty();

@@ -70,9 +70,7 @@ public final class MessageAdmin {
     public void scanRefused(Predicate<Refused> visitor) {
         Optional<Bytes> after = Optional.empty();
         do {
-            Collection<RawPage> pages = shards.queryAll(
-                            new Messages.ReadRefused(after).encode(), RawPage.CODEC::decode, Map.of())
-                    .values();
+            Collection<RawPage> pages = pagesAfter(after);
             Optional<Bytes> end =
                     pages.stream().flatMap(page -> page.next().stream()).min(Comparator.naturalOrder());
             List<RawRow> rows = pages.stream()
@@ -82,6 +80,17 @@ public final class MessageAdmin {
                     .toList();
             after = rows.stream().allMatch(row -> visitor.test(describe(row))) ? end : Optional.empty();
         } while (after.isPresent());
+    }
+
+    private Collection<RawPage> pagesAfter(Optional<Bytes> after) {
+        try {
+            return shards.queryAll(new Messages.ReadRefused(after).encode(), RawPage.CODEC::decode, Map.of())
+                    .values();
+        } catch (IllegalArgumentException unknownQuery) {
+            throw new CallException(
+                    CallException.Reason.OLD_RELEASE,
+                    "a leader knows no messages; upgrade all its nodes to Quorate 0.8");
+        }
     }
 
     private Refused describe(RawRow row) {

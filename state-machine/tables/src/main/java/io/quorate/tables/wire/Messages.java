@@ -57,8 +57,8 @@ public final class Messages {
         }
     }
 
-    /** @param origin names the history that has sent it, within which ids rise */
-    public record Message(UUID origin, Id id, Bytes request) {}
+    /** @param origin names the history that has sent it, within which ids rise and wall-clock times do not fall */
+    public record Message(UUID origin, Id id, long sentMillis, Bytes request) {}
 
     /**
      * A command that applies messages in order, and is answered with a {@link Receipt}. Each earlier message of the sender for these keys

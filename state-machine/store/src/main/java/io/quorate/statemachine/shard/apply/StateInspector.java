@@ -2,6 +2,7 @@ package io.quorate.statemachine.shard.apply;
 
 import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.Inspectable.Backlog;
+import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.statemachine.app.Inspectable.Report;
 import io.quorate.statemachine.store.Position;
 import io.quorate.statemachine.store.StateStore;
@@ -20,7 +21,7 @@ final class StateInspector {
     /** A report is kept this many times as long as it took. */
     private static final int REST_FACTOR = 50;
 
-    private record Seen(Position position, Report report, long keptUntilNanos) {}
+    private record Seen(Position position, Report report, long atMillis, long keptUntilNanos) {}
 
     private final Inspectable application;
     private final QuerySnapshots snapshots;
@@ -44,7 +45,11 @@ final class StateInspector {
                 long began = System.nanoTime();
                 Report report = application.inspect(lease.view());
                 long ended = System.nanoTime();
-                last = Optional.of(new Seen(lease.position(), dated(report), ended + (ended - began) * REST_FACTOR));
+                last = Optional.of(new Seen(
+                        lease.position(),
+                        dated(report, 0),
+                        System.currentTimeMillis(),
+                        ended + (ended - began) * REST_FACTOR));
             } catch (RuntimeException e) { // What keeps the state from being read is reported as the replica's problem.
                 log.debug("the application's state cannot be inspected", e);
                 last = Optional.empty();
@@ -52,19 +57,32 @@ final class StateInspector {
                 busy.set(false);
             }
         }
-        return last.map(Seen::report);
+        // What an earlier state had pending may be delivered by now, so it must not grow older while its report is
+        // kept.
+        return last.map(seen -> seen.position().equals(store.position())
+                ? seen.report()
+                : dated(seen.report(), Math.max(0, System.currentTimeMillis() - seen.atMillis())));
     }
 
-    /** An event that the application cannot date came with the state that this replica has opened. */
-    private Report dated(Report report) {
+    /** An event that the application cannot date came with the state that this replica has opened. All times move by the shift. */
+    private Report dated(Report report, long shiftMillis) {
+        MessageCounts messages = report.messages();
         return new Report(
                 report.backlogs().stream()
-                        .map(it -> it.events() == 0 || it.oldestMillis().isPresent()
+                        .map(it -> it.events() == 0
                                 ? it
-                                : new Backlog(it.outbox(), it.events(), it.more(), Optional.of(openedMillis)))
+                                : new Backlog(
+                                        it.outbox(),
+                                        it.events(),
+                                        it.more(),
+                                        Optional.of(it.oldestMillis().orElse(openedMillis) + shiftMillis)))
                         .toList(),
                 report.blockedIndexes(),
-                report.messages(),
+                new MessageCounts(
+                        messages.inUse(),
+                        messages.pending(),
+                        messages.oldestMillis().map(millis -> millis + shiftMillis),
+                        messages.refused()),
                 report.badRow(),
                 report.partial());
     }
