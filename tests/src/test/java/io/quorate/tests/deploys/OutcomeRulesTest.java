@@ -24,6 +24,7 @@ import io.quorate.tests.kit.MemoryStateStores;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.wal.apply.SessionLimits;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.ApplyResult;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryBatch;
@@ -31,8 +32,11 @@ import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.OutcomeDigest;
+import io.quorate.wal.ship.ShippedEntries;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,6 +46,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -360,5 +365,24 @@ class OutcomeRulesTest {
         assertThat(Files.size(file)).isEqualTo(208 + 1000 * 44);
         assertThat(leader.check.between(2990, 3003)).hasSize(3).isEqualTo(forSlot);
         assertThat(journaled(file).newestConfirmed(false)).contains(leader.confirmed());
+    }
+
+    @Test
+    void aFormerPrimaryWithAnotherLastEntryDoesNotBlameItsBuild() {
+        OutcomeDigest ofSuccessor =
+                new Replica(UNCHANGED).leads(false, "put:a:1").confirmed().digest();
+        log.clear();
+        Replica former = new Replica(UNCHANGED).leads(false, "put:b:2");
+        LogEntry repeated =
+                new LogEntry(new Lsn(1), 1, 0, LogRecord.sessionless(EntryKind.USER, Bytes.utf8("put:a:1")));
+        ShippedEntries greeting = new ShippedEntries(
+                former.machine.standing().history(), 0, List.of(repeated), Set.of(), List.of(), List.of(ofSuccessor));
+        List<LogRecord> records = List.of(
+                LogRecord.sessionless(EntryKind.DEMOTE, Bytes.EMPTY),
+                LogRecord.sessionless(EntryKind.SHIPPED, greeting.encode(Compression.NONE)));
+
+        assertThat(former.machine.apply(1, 1, new EntryBatch(new ClusterId(GROUP), Generation.FIRST, 0, records)))
+                .allMatch(AppendOutcome.Committed.class::isInstance);
+        assertThat(former.machine.position().lsn()).isEqualTo(new Lsn(1));
     }
 }

@@ -230,7 +230,11 @@ public final class ReplicaStateMachine {
         prefetch(shipped.entries().stream().map(LogEntry::record).toList());
         shippedDigests.clear();
         shippedDigests.addAll(shipped.outcomes());
-        compareWithPrimary(); // A sender that connects repeats the last entry.
+        // A sender that connects repeats the last entry. A former primary has no checksum of that, and may have
+        // another.
+        if (system.followed().lastChecksum() != 0) {
+            compareWithPrimary();
+        }
     }
 
     /**
