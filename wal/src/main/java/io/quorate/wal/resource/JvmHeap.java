@@ -20,12 +20,15 @@ enum JvmHeap implements HostHeap {
     private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final List<MemoryPoolMXBean> pools = ManagementFactory.getMemoryPoolMXBeans().stream()
-            .filter(pool -> pool.getType() == MemoryType.HEAP && !pool.getName().contains("Survivor"))
+            .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
     private final Optional<MemoryPoolMXBean> eden =
             pools.stream().filter(pool -> isEden(pool.getName())).findAny();
-    private final Optional<MemoryPoolMXBean> old =
-            pools.stream().filter(pool -> !isEden(pool.getName())).findAny();
+    private final Optional<MemoryPoolMXBean> survivors =
+            pools.stream().filter(pool -> isSurvivor(pool.getName())).findAny();
+    private final Optional<MemoryPoolMXBean> old = pools.stream()
+            .filter(pool -> !isEden(pool.getName()) && !isSurvivor(pool.getName()))
+            .findAny();
     private final List<GarbageCollectorMXBean> collectors = ManagementFactory.getGarbageCollectorMXBeans().stream()
             .filter(collector -> eden.isPresent()
                     ? Arrays.stream(collector.getMemoryPoolNames()).anyMatch(JvmHeap::isEden)
@@ -36,6 +39,10 @@ enum JvmHeap implements HostHeap {
 
     private static boolean isEden(String pool) {
         return pool.contains("Eden");
+    }
+
+    private static boolean isSurvivor(String pool) {
+        return pool.contains("Survivor");
     }
 
     private static Optional<ThreadMXBean> countingThreads() {
@@ -74,7 +81,9 @@ enum JvmHeap implements HostHeap {
         MemoryUsage young = eden.orElseThrow().getCollectionUsage();
         MemoryUsage tenured = old.orElseThrow().getUsage();
         long capacity = tenured.getMax() + Math.max(0, eden.get().getUsage().getMax());
-        return new Level(capacity, used, tenured.getUsed() + young.getUsed());
+        // The survivor space adds no capacity, because what stays alive in it must move on to the old generation.
+        long surviving = survivors.map(pool -> pool.getUsage().getUsed()).orElse(0L);
+        return new Level(capacity, used, tenured.getUsed() + surviving + young.getUsed());
     }
 
     @Override
