@@ -1,6 +1,6 @@
 package io.quorate.tables;
 
-import io.quorate.tables.codec.Codec;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
@@ -17,7 +17,7 @@ import java.util.function.UnaryOperator;
  * @param rows the codec of that version, so that the result is the same in a shard that jumps over it
  * @param olderIndexes those that are read during the steps, and whose fields the function must therefore keep
  */
-record Backfill<R extends Record>(Declaration<R> declared, Codec<R> rows, List<Index<R>> olderIndexes) {
+record Backfill<R extends Record>(Declaration<R> declared, TupleCodec<R> rows, List<Index<R>> olderIndexes) {
     private static final Bytes STAMP = Bytes.wrap(new byte[] {(byte) 0xfe});
 
     record Declaration<R extends Record>(Table<?, R> table, int version, UnaryOperator<R> function) {

@@ -3,8 +3,8 @@ package io.quorate.tables;
 import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tables.wire.Reserved.Description;
@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
  */
 final class CheckedCommands {
     static final Bytes DESCRIBE = new Reserved.Describe().encode();
-    private static final Codec<Description> DESCRIPTIONS =
+    private static final TupleCodec<Description> DESCRIPTIONS =
             Codecs.NEWEST.lenient().of(Description.class);
     private static final long READ_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(1);
 

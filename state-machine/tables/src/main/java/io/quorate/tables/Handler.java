@@ -1,9 +1,9 @@
 package io.quorate.tables;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
@@ -45,8 +45,8 @@ final class Handler<Q, R> {
 
     private final Declaration<Q, R> declaration;
     private final String name;
-    private final Codec<Q> requests;
-    private final Codec<R> results;
+    private final TupleCodec<Q> requests;
+    private final TupleCodec<R> results;
     private final Shape shapes;
     private final Bytes encodedShapes;
     private final boolean namesRows;
@@ -57,7 +57,7 @@ final class Handler<Q, R> {
         this.declaration = declaration;
         this.name = type.getSimpleName();
         this.requests = codecs.of(type);
-        this.results = (Codec<R>) codecs.of(Codecs.typeArgument(type, Request.class));
+        this.results = (TupleCodec<R>) codecs.of(Codecs.typeArgument(type, Request.class));
         this.shapes = ShapedQuery.shapesOf(requests.shape(), results.shape());
         this.encodedShapes = shapes.encode();
         if (kind() != Kind.QUERY_ALL) {
@@ -91,11 +91,11 @@ final class Handler<Q, R> {
         return namesRows;
     }
 
-    Codec<Q> requests() {
+    TupleCodec<Q> requests() {
         return requests;
     }
 
-    Codec<R> results() {
+    TupleCodec<R> results() {
         return results;
     }
 

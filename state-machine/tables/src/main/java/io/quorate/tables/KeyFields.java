@@ -1,10 +1,10 @@
 package io.quorate.tables;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Projection;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
@@ -86,7 +86,7 @@ final class KeyFields<R> {
         return out.toBytes();
     }
 
-    boolean areKeptBy(Codec<?> key, R row) {
+    boolean areKeptBy(TupleCodec<?> key, R row) {
         return key.keeps(projection, row);
     }
 

@@ -1,9 +1,9 @@
 package io.quorate.tables;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
@@ -19,7 +19,7 @@ final class Layout {
     private final Declarations declared;
     private final int version;
     private final Map<Table<?, ?>, StoredTable<?>> tables = new HashMap<>();
-    private final Map<Outbox<?>, Codec<?>> events = new HashMap<>();
+    private final Map<Outbox<?>, TupleCodec<?>> events = new HashMap<>();
     private final Map<String, Handler<?, ?>> handlers = new HashMap<>();
     private final List<Index<?>> indexes;
     private final Catalog catalog;
@@ -56,7 +56,7 @@ final class Layout {
         List<Catalog.OutboxInfo> outboxInfos = new ArrayList<>();
         declared.outboxes().forEach((outbox, since) -> {
             if (since <= version) {
-                Codec<?> codec = codecs(since).of(outbox.eventType);
+                TupleCodec<?> codec = codecs(since).of(outbox.eventType);
                 events.put(outbox, codec);
                 outboxInfos.add(new Catalog.OutboxInfo(outbox.name(), codec.shape()));
             }
@@ -79,7 +79,7 @@ final class Layout {
 
     @SuppressWarnings("unchecked") // An index or a backfill has the row type of its table.
     private <R extends Record> StoredTable<R> bind(Table<?, R> table, int since, boolean timers) {
-        Codec<R> rows = codecs(since).of(table.rowType);
+        TupleCodec<R> rows = codecs(since).of(table.rowType);
         List<Index<R>> own = indexes.stream()
                 .filter(index -> index.table == table)
                 .map(index -> (Index<R>) index)
@@ -98,7 +98,7 @@ final class Layout {
         return new StoredTable<>(table, rows, own, since <= version, timers, backfills);
     }
 
-    private void checkFields(Object part, KeyFields<?> fields, Codec<?> rows, Class<?> rowType) {
+    private void checkFields(Object part, KeyFields<?> fields, TupleCodec<?> rows, Class<?> rowType) {
         declared.codecs().projection(rowType, fields.names()); // It rejects a nested record that gains a field.
         List<String> stored = ((Shape.RecordOf) rows.shape())
                 .fields().stream().map(Shape.Field::name).toList();
@@ -163,11 +163,11 @@ final class Layout {
     }
 
     @SuppressWarnings("unchecked") // The constructor has made it for this outbox.
-    <E extends Record> Codec<E> events(Outbox<E> outbox) {
+    <E extends Record> TupleCodec<E> events(Outbox<E> outbox) {
         if (!events.containsKey(outbox)) {
             throw declared.outboxes().containsKey(outbox) ? lacks(outbox) : undeclared(outbox);
         }
-        return (Codec<E>) events.get(outbox);
+        return (TupleCodec<E>) events.get(outbox);
     }
 
     Optional<Outbox<?>> outbox(String name) {

@@ -2,8 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Message;
@@ -30,7 +30,7 @@ final class MessageMarks {
     }
 
     private record Marks(List<Mark> marks) {
-        static final Codec<Marks> CODEC = Codecs.NEWEST.of(Marks.class);
+        static final TupleCodec<Marks> CODEC = Codecs.NEWEST.of(Marks.class);
     }
 
     private final StateTransaction transaction;

@@ -3,8 +3,8 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Messages.Id;
@@ -41,7 +41,7 @@ final class MessageQueue {
 
     /** The origin of new messages with the timeline that it belongs to, the size of the queue, and whether it has ever had several receivers. */
     record Head(UUID origin, long timeline, long messages, long bytes, boolean routed) {
-        private static final Codec<Head> CODEC = Codecs.NEWEST.of(Head.class);
+        private static final TupleCodec<Head> CODEC = Codecs.NEWEST.of(Head.class);
 
         private Head plus(long moreMessages, long moreBytes, boolean nowRouted) {
             return new Head(origin, timeline, messages + moreMessages, bytes + moreBytes, routed || nowRouted);
@@ -53,7 +53,7 @@ final class MessageQueue {
     }
 
     private record Stalled(List<Bytes> keys) {
-        static final Codec<Stalled> CODEC = Codecs.NEWEST.of(Stalled.class);
+        static final TupleCodec<Stalled> CODEC = Codecs.NEWEST.of(Stalled.class);
     }
 
     private MessageQueue() {}

@@ -46,21 +46,20 @@ public sealed class Reads permits Writes {
     public <K extends Record, R extends Record> Optional<R> get(Table<K, R> table, K key) {
         StoredTable<R> stored = layout.table(table);
         Bytes storeKey = table.storeKey(key);
-        return mayRead(RoutingKeys.of(storeKey, table.prefix.length()))
-                ? view.get(storeKey).map(stored::decode)
-                : Optional.empty();
+        Bytes routingKey = RoutingKeys.of(storeKey, table.prefix.length());
+        checkOwns(routingKey);
+        // A query on all shards may ask for any key, and finds only the rows of this shard.
+        return keys.isPresent() || view.owns(routingKey) ? view.get(storeKey).map(stored::decode) : Optional.empty();
     }
 
     /** A request that goes to one shard must not take a row of another for a missing one. */
-    final boolean mayRead(Bytes routingKey) {
+    final void checkOwns(Bytes routingKey) {
         keys.ifPresent(use -> use.note(() -> routingKey, false));
-        boolean owned = view.owns(routingKey);
-        if (!owned && keys.isPresent()) {
+        if (keys.isPresent() && !view.owns(routingKey)) {
             throw Refusal.of(
                     Refusal.WRONG_SHARD,
                     "the key " + CodecException.quote(routingKey.utf8()) + " belongs to another shard");
         }
-        return owned;
     }
 
     private void noteRow(Range<?> range, Bytes key) {
@@ -140,11 +139,11 @@ public sealed class Reads permits Writes {
      * older than the index should check this, and otherwise scan the table.
      */
     public boolean isReady(Index<?> index) {
-        return obstacle(index).isEmpty();
+        return whyUnready(index).isEmpty();
     }
 
     void checkReadable(Range<?> range) {
-        range.routingKey().or(range::laterRoutingKey).ifPresent(this::mayRead);
+        range.routingKey().or(range::laterRoutingKey).ifPresent(this::checkOwns);
         checkOwnsInterval(range);
         checkReady(range);
     }
@@ -160,12 +159,12 @@ public sealed class Reads permits Writes {
     }
 
     final void checkReady(Range<?> range) {
-        range.index.flatMap(this::obstacle).ifPresent(reason -> {
+        range.index.flatMap(this::whyUnready).ifPresent(reason -> {
             throw Refusal.of(Refusal.INDEX_NOT_READY, range.index.get() + " is not ready: " + reason);
         });
     }
 
-    private Optional<String> obstacle(Index<?> index) {
+    private Optional<String> whyUnready(Index<?> index) {
         if (!layout.has(index)) {
             return blank ? Optional.empty() : Optional.of("version " + version() + " does not have it");
         }

@@ -2,8 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Catalog;
@@ -19,7 +19,7 @@ import java.util.Optional;
  * the other replicas.
  */
 final class StoredCatalog {
-    private static final Codec<Catalog> CODEC = Codecs.NEWEST.of(Catalog.class);
+    private static final TupleCodec<Catalog> CODEC = Codecs.NEWEST.of(Catalog.class);
     private static final int FINGERPRINT_BYTES = 16;
 
     private StoredCatalog() {}

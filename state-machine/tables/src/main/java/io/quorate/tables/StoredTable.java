@@ -2,8 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.VersionSupport;
@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 record StoredTable<R extends Record>(
         Table<?, R> table,
-        Codec<R> rows,
+        TupleCodec<R> rows,
         List<Index<R>> indexes,
         boolean exists,
         boolean timers,

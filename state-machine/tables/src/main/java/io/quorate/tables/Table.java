@@ -1,8 +1,8 @@
 package io.quorate.tables;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
@@ -30,7 +30,7 @@ public final class Table<K extends Record, R extends Record> {
     final KeyFields<R> fields;
 
     private final String name;
-    private final Codec<K> keys;
+    private final TupleCodec<K> keys;
 
     private Table(String name, Class<K> keyType, Class<R> rowType) {
         this.name = name;

@@ -195,9 +195,9 @@ public final class Writes extends Reads {
             // A refusal would differ from the result of a replica that has the older build.
             throw layout.lacks(range.index.get());
         }
-        range.routingKey().ifPresent(this::mayRead);
+        range.routingKey().ifPresent(this::checkOwns);
         if (transaction.featureLevel() >= VersionSupport.OUTCOMES) { // Release 0.7 finds no rows there.
-            range.laterRoutingKey().ifPresent(this::mayRead);
+            range.laterRoutingKey().ifPresent(this::checkOwns);
             checkOwnsInterval(range);
         }
         try {
@@ -217,7 +217,7 @@ public final class Writes extends Reads {
 
     private Bytes ownedRoutingKey(Bytes key, Bytes prefix) {
         Bytes routingKey = RoutingKeys.of(key, prefix.length());
-        mayRead(routingKey);
+        checkOwns(routingKey);
         return routingKey;
     }
 

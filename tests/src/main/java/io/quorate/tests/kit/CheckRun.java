@@ -69,7 +69,7 @@ final class CheckRun {
     }
 
     private void checkAll() {
-        part(() -> Declarations.checkHooks(sample, sample));
+        part(() -> MissingDeclarations.checkHooks(sample, sample));
         Optional<BrokenRule> ended = Optional.empty();
         Optional<UpgradeCheck> upgrade = settings.oldBuild().map(old -> new UpgradeCheck(old, subject));
         for (int i = 0; i < settings.histories(); i++) {

@@ -198,7 +198,7 @@ final class GuardedApplication implements Application {
         }
         checkManners();
         if (checksDeclarations && guarded.readWallClock()) {
-            Declarations.checkWallClock(application, entry);
+            MissingDeclarations.checkWallClock(application, entry);
         }
         if (result == null) {
             throw new BrokenRule(finding, method + " returned null at lsn " + entry.lsn());

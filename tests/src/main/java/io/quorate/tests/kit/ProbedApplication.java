@@ -126,7 +126,7 @@ record ProbedApplication(StatefulApplication application, List<Bytes> probes, Ra
         public void useVersion(int applyVersion) throws Exception {
             if (state == null) {
                 state = OwnStores.openState(application, shard, directory, applyVersion);
-                Declarations.checkHooks(application, state);
+                MissingDeclarations.checkHooks(application, state);
             } else {
                 state.useVersion(applyVersion);
             }

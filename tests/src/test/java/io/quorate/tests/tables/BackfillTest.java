@@ -11,8 +11,8 @@ import io.quorate.tables.Schema;
 import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.wire.Reserved;
 import io.quorate.tests.kit.ApplicationCheck;
 import io.quorate.tests.kit.ShardDriver;
@@ -53,7 +53,7 @@ class BackfillTest {
     private static final Table<Key, Item> ITEMS = Table.of("items", Key.class, Item.class);
     private static final Index<Item> BY_ID = ITEMS.index("by-id", "id", "cents");
     private static final Index<Item> BY_TOTAL = ITEMS.uniqueIndex("by-total", "shop", "total");
-    private static final Codec<Item> ROWS = Codecs.NEWEST.of(Item.class);
+    private static final TupleCodec<Item> ROWS = Codecs.NEWEST.of(Item.class);
 
     /** Adds to the total, so a second run would show. Version 2 cannot store the trail. */
     private static Item withTotal(Item it) {

@@ -7,8 +7,8 @@ import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.Request;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Reserved;
@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class IndexAgreementTest {
     private static final int SEEDS = Integer.getInteger("quorate.seeds", 3);
     private static final List<String> BRANCHES = List.of("a", "a\0", "k", "m", "t", "zoë");
-    private static final Codec<Book> BOOKS = Codecs.NEWEST.of(Book.class);
+    private static final TupleCodec<Book> BOOKS = Codecs.NEWEST.of(Book.class);
     private static final Bytes ENTRIES = new TupleWriter().integer(3).toBytes();
 
     /** Eight such rows fill a step, so a few dozen make commands and splits fall between steps. */

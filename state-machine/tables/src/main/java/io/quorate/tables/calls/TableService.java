@@ -4,8 +4,8 @@ import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.client.ShardClient;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.tables.calls.CallException.Reason;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.wire.CallQuery;
 import io.quorate.tables.wire.CallQuery.Answers;
 import io.quorate.tables.wire.Catalog;
@@ -26,7 +26,7 @@ import java.util.function.Supplier;
  */
 public final class TableService {
     private static final long FIRST_WAIT_MILLIS = 250;
-    private static final Codec<Reserved.Description> DESCRIPTIONS =
+    private static final TupleCodec<Reserved.Description> DESCRIPTIONS =
             Codecs.NEWEST.lenient().of(Reserved.Description.class);
 
     private final List<Supplier<CompletableFuture<ShardClient>>> shards;
@@ -94,7 +94,7 @@ public final class TableService {
     }
 
     private static <T> CompletableFuture<T> ask(
-            ShardClient shard, Bytes query, Codec<T> answers, ReadPreference preference) {
+            ShardClient shard, Bytes query, TupleCodec<T> answers, ReadPreference preference) {
         return ifRejected(
                 shard.query(query, ReadConsistency.EVENTUAL, preference)
                         .thenApply(answer -> answers.decode(answer.value())),

@@ -52,19 +52,19 @@ public final class Codecs {
         return new Codecs(additions, version, Mode.LENIENT);
     }
 
-    public <T> Codec<T> of(Class<T> type) {
-        return new Codec<>(builder(mode).build(JavaType.of(type)));
+    public <T> TupleCodec<T> of(Class<T> type) {
+        return new TupleCodec<>(builder(mode).build(JavaType.of(type)));
     }
 
     /** The codec of a type that may be generic, such as one from {@link #typeArgument}. */
-    public Codec<Object> of(Type type) {
-        return new Codec<>(builder(mode).build(JavaType.of(type)));
+    public TupleCodec<Object> of(Type type) {
+        return new TupleCodec<>(builder(mode).build(JavaType.of(type)));
     }
 
     /** The codec of a record whose bytes sort like its fields. It has no doubles, decimals, collections or sealed types. */
-    public <K> Codec<K> key(Class<K> type) {
+    public <K> TupleCodec<K> key(Class<K> type) {
         projection(type, type);
-        return new Codec<>(builder(Mode.KEY).build(JavaType.of(type)));
+        return new TupleCodec<>(builder(Mode.KEY).build(JavaType.of(type)));
     }
 
     /** Takes from a row the fields that have the names and the types of the key record's components. */

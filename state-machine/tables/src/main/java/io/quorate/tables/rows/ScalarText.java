@@ -1,9 +1,9 @@
 package io.quorate.tables.rows;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Shape.Scalar;
 import io.quorate.tables.codec.TextScalars;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
@@ -34,8 +34,8 @@ final class ScalarText {
     private static final Pattern UUID_FORM = Pattern.compile("\\p{XDigit}{8}(-\\p{XDigit}{4}){3}-\\p{XDigit}{12}");
     private static final DateTimeFormatter MONTH = DateTimeFormatter.ofPattern("uuuu-MM", Locale.ROOT);
     private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
-    private static final List<Codec<Object>> CODECS =
-            Arrays.stream(Scalar.values()).map(Codec::of).toList();
+    private static final List<TupleCodec<Object>> CODECS =
+            Arrays.stream(Scalar.values()).map(TupleCodec::of).toList();
 
     private ScalarText() {}
 

@@ -1,8 +1,8 @@
 package io.quorate.tables.wire;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
@@ -17,7 +17,7 @@ public record CallQuery(Question question) {
     public static final Bytes START =
             new TupleWriter().raw(Reserved.MARK).string("CallQuery").toBytes();
 
-    private static final Codec<Question> CODEC = Codecs.NEWEST.of(Question.class);
+    private static final TupleCodec<Question> CODEC = Codecs.NEWEST.of(Question.class);
 
     /** What is asked. */
     public sealed interface Question {}
@@ -69,9 +69,10 @@ public record CallQuery(Question question) {
 
     /** The codecs of the answers. They skip the fields of later releases. */
     public static final class Answers {
-        public static final Codec<Preparation> PREPARATION =
+        public static final TupleCodec<Preparation> PREPARATION =
                 Codecs.NEWEST.lenient().of(Preparation.class);
-        public static final Codec<Service> SERVICE = Codecs.NEWEST.lenient().of(Service.class);
+        public static final TupleCodec<Service> SERVICE =
+                Codecs.NEWEST.lenient().of(Service.class);
 
         private Answers() {}
     }

@@ -1,8 +1,8 @@
 package io.quorate.tables.wire;
 
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.util.Comparator;
@@ -19,7 +19,7 @@ public final class Messages {
     public static final Bytes START =
             new TupleWriter().raw(Reserved.MARK).string("Messages").toBytes();
 
-    private static final Codec<Request> CODEC = Codecs.NEWEST.of(Request.class);
+    private static final TupleCodec<Request> CODEC = Codecs.NEWEST.of(Request.class);
 
     private Messages() {}
 
@@ -73,7 +73,7 @@ public final class Messages {
      * @param congested true if it waits only until the receiver's own messages are delivered
      */
     public record Receipt(int handled, Optional<String> obstacle, boolean congested) {
-        public static final Codec<Receipt> CODEC = Codecs.NEWEST.of(Receipt.class);
+        public static final TupleCodec<Receipt> CODEC = Codecs.NEWEST.of(Receipt.class);
     }
 
     /**
@@ -95,7 +95,7 @@ public final class Messages {
      * @param batches one for each cursor, or none if no message is pending
      */
     public record Collected(boolean hasSent, boolean routed, long pending, List<Batch> batches) {
-        public static final Codec<Collected> CODEC = Codecs.NEWEST.of(Collected.class);
+        public static final TupleCodec<Collected> CODEC = Codecs.NEWEST.of(Collected.class);
     }
 
     /** All messages for a cursor's keys up to {@code last}, and whether the queue goes on after that. */
@@ -103,7 +103,7 @@ public final class Messages {
 
     /** A query that is answered with {@link MessageCounts}. */
     public record Count() implements Request {
-        public static final Codec<MessageCounts> ANSWER = Codecs.NEWEST.of(MessageCounts.class);
+        public static final TupleCodec<MessageCounts> ANSWER = Codecs.NEWEST.of(MessageCounts.class);
     }
 
     /** A query for the refused messages that the shard owns. It is answered with a {@link Reserved.RawPage} of {@link Refused}. */
@@ -111,11 +111,11 @@ public final class Messages {
 
     /** A message that its handler has refused, as its receiver keeps it. */
     public record Refused(long atMillis, Bytes request, String reason, Optional<String> code) {
-        public static final Codec<Refused> CODEC = Codecs.NEWEST.of(Refused.class);
+        public static final TupleCodec<Refused> CODEC = Codecs.NEWEST.of(Refused.class);
     }
 
     /** A command that deletes refused messages by the keys of their rows, and may send them again. It answers with their number. */
     public record Resolve(List<Bytes> rows, boolean sendAgain) implements Request {
-        public static final Codec<Integer> ANSWER = Codecs.NEWEST.of(Integer.class);
+        public static final TupleCodec<Integer> ANSWER = Codecs.NEWEST.of(Integer.class);
     }
 }

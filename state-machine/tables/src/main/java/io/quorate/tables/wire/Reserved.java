@@ -1,8 +1,8 @@
 package io.quorate.tables.wire;
 
 import io.quorate.statemachine.app.Inspectable.Backlog;
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.util.List;
@@ -35,7 +35,7 @@ public sealed interface Reserved {
 
     /** The new routing key of each such row, by its position from 0. */
     record Placed(Map<Integer, Bytes> routingKeys) {
-        public static final Codec<Placed> CODEC = Codecs.NEWEST.of(Placed.class);
+        public static final TupleCodec<Placed> CODEC = Codecs.NEWEST.of(Placed.class);
     }
 
     /** A command that inserts the rows whose keys are absent, and runs no handler. It is answered with {@link Inserted}. */
@@ -55,12 +55,12 @@ public sealed interface Reserved {
 
     /** The backlog of each outbox. */
     record Pending(List<Backlog> backlogs) {
-        public static final Codec<Pending> CODEC = Codecs.NEWEST.of(Pending.class);
+        public static final TupleCodec<Pending> CODEC = Codecs.NEWEST.of(Pending.class);
     }
 
     /** The catalog at the shard's version, and the indexes that cannot be read yet. */
     record Description(Catalog catalog, List<UnreadyIndex> unready) {
-        public static final Codec<Description> CODEC = Codecs.NEWEST.of(Description.class);
+        public static final TupleCodec<Description> CODEC = Codecs.NEWEST.of(Description.class);
     }
 
     /** An index that is being built, or a unique one that has met duplicates, of whose values the first ten are given as text. */
@@ -71,7 +71,7 @@ public sealed interface Reserved {
 
     /** Some rows, and the last key that was examined if there may be more. A page without rows may have such a key. */
     record RawPage(List<RawRow> rows, Optional<Bytes> next) {
-        public static final Codec<RawPage> CODEC = Codecs.NEWEST.of(RawPage.class);
+        public static final TupleCodec<RawPage> CODEC = Codecs.NEWEST.of(RawPage.class);
     }
 
     /**
@@ -81,7 +81,7 @@ public sealed interface Reserved {
      * @param problem the first bad row. The rows before it were handled, and those after it were not
      */
     record Inserted(int inserted, int present, List<Integer> foreign, Optional<Problem> problem) {
-        public static final Codec<Inserted> CODEC = Codecs.NEWEST.of(Inserted.class);
+        public static final TupleCodec<Inserted> CODEC = Codecs.NEWEST.of(Inserted.class);
     }
 
     /** Why the row at a position, from 0, cannot be inserted. */

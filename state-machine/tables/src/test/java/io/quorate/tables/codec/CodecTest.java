@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** The pinned bytes and messages are part of every application's apply function, so they must never change. */
 class CodecTest {
-    private static final Codec<Everything> CODEC = Codecs.NEWEST.of(Everything.class);
+    private static final TupleCodec<Everything> CODEC = Codecs.NEWEST.of(Everything.class);
     private static final Bytes PINNED = hex("""
             02 6100ffc3a9 00   27   13fe   1a 010000000000   21 bff8000000000000   01 00ffff 00
             30 ffffffffffffffff 0000000000000002   05 160100 1505 00   05 13fe 183b8b87c0 00   05 1596 1502 00
@@ -59,7 +59,7 @@ class CodecTest {
 
     @Test
     void theOrderOfASetReachesNeitherItsBytesNorWhatIsRead() {
-        Codec<Tags> codec = Codecs.NEWEST.of(Tags.class);
+        TupleCodec<Tags> codec = Codecs.NEWEST.of(Tags.class);
         Bytes encoded = codec.encode(new Tags(new LinkedHashSet<>(List.of("c", "a", "b"))));
         assertThat(encoded).isEqualTo(codec.encode(new Tags(new LinkedHashSet<>(List.of("b", "c", "a")))));
         assertThat(codec.decode(encoded).tags()).containsExactly("a", "b", "c");
@@ -89,7 +89,7 @@ class CodecTest {
 
     @Test
     void badValuesAndInputHaveTheirPinnedMessages() {
-        Codec<Seat> codec = Codecs.NEWEST.of(Seat.class);
+        TupleCodec<Seat> codec = Codecs.NEWEST.of(Seat.class);
         assertThatThrownBy(() -> codec.encode(new Seat("a", 1, null)))
                 .hasMessage("field note: null cannot be stored; use an Optional");
         assertThatThrownBy(() -> codec.encode(new Seat("a" + (char) 0xd800, 1, Optional.empty())))
@@ -111,7 +111,7 @@ class CodecTest {
                 "tuples are nested more than 64 deep");
     }
 
-    private static void assertRefused(Codec<?> codec, String input, String message) {
+    private static void assertRefused(TupleCodec<?> codec, String input, String message) {
         assertThatThrownBy(() -> codec.decode(hex(input)))
                 .isInstanceOf(CodecException.class)
                 .hasMessage(message);
@@ -125,7 +125,7 @@ class CodecTest {
 
     @Test
     void aDecimalWithAHugeScaleIsNeitherWrittenNorRead() {
-        Codec<Priced> codec = Codecs.NEWEST.of(Priced.class);
+        TupleCodec<Priced> codec = Codecs.NEWEST.of(Priced.class);
         Priced tiny = new Priced(new BigDecimal("1E-1000"));
         Bytes huge =
                 new TupleWriter().begin().integer(1).integer(-999_999_999).end().toBytes();
@@ -161,7 +161,7 @@ class CodecTest {
 
     @Test
     void aGenericResultIsFoundThroughTheInterfacesOfItsRequest() {
-        Codec<Object> codec = Codecs.NEWEST.of(Codecs.typeArgument(Ask.class, Request.class));
+        TupleCodec<Object> codec = Codecs.NEWEST.of(Codecs.typeArgument(Ask.class, Request.class));
         Bytes encoded = codec.encode(new Batch<>(List.of(new SeatKey(1, "a")), Optional.of("b")));
         assertThat(encoded).isEqualTo(hex("05 05 1501 026100 00 00 026200"));
         assertThat(codec.decode(encoded)).hasToString("Batch[items=[SeatKey[number=1, show=a]], label=Optional[b]]");
@@ -170,12 +170,12 @@ class CodecTest {
     @Test
     void damagedInputIsRefusedWithOneExceptionOrGivesAValueThatCanBeStored() {
         assertThat(fuzz(Codecs.NEWEST.lenient().of(Everything.class), PINNED)).isBetween(100, 19_000);
-        Codec<Shape> shapes = Codecs.NEWEST.of(Shape.class);
+        TupleCodec<Shape> shapes = Codecs.NEWEST.of(Shape.class);
         assertThat(fuzz(shapes, shapes.encode(CODEC.shape()))).isBetween(100, 19_000);
     }
 
     /** Returns how many of the damaged inputs were accepted. */
-    private static <T> int fuzz(Codec<T> codec, Bytes intact) {
+    private static <T> int fuzz(TupleCodec<T> codec, Bytes intact) {
         Random random = new Random(1);
         int refused = 0;
         for (int run = 0; run < 20_000; run++) {

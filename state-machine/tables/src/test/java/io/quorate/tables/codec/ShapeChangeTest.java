@@ -37,14 +37,14 @@ class ShapeChangeTest {
         record Cancel(String id) implements New {}
     }
 
-    private static final Codec<Old> OLD = Codecs.NEWEST.of(Old.class);
+    private static final TupleCodec<Old> OLD = Codecs.NEWEST.of(Old.class);
     private static final Codecs BOTH = Codecs.NEWEST
             .added(2, New.Order.class, "note")
             .added(2, New.Item.class, "count")
             .added(2, New.Size.class, "HUGE")
             .added(2, New.class, "Cancel");
-    private static final Codec<New> FIRST = BOTH.at(1).of(New.class);
-    private static final Codec<New> SECOND = BOTH.at(2).of(New.class);
+    private static final TupleCodec<New> FIRST = BOTH.at(1).of(New.class);
+    private static final TupleCodec<New> SECOND = BOTH.at(2).of(New.class);
     private static final Old STORED = new Old.Order("o", Old.Size.SMALL, List.of(new Old.Item("pen")));
 
     private static New order(New.Size size, int count, String note) {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class TupleFormatTest {
     record Key(String text, Optional<Long> number, Bytes raw, Instant at, Duration span, UUID id) {}
 
-    private static final Codec<Key> KEYS = Codecs.NEWEST.key(Key.class);
+    private static final TupleCodec<Key> KEYS = Codecs.NEWEST.key(Key.class);
     private static final Comparator<Key> ORDER = Comparator.<Key, int[]>comparing(
                     key -> key.text().codePoints().toArray(), Arrays::compare)
             .thenComparing(key -> key.number().orElse(null), Comparator.nullsFirst(Long::compare))

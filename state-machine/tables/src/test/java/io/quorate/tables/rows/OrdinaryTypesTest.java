@@ -3,10 +3,10 @@ package io.quorate.tables.rows;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.math.BigDecimal;
@@ -122,7 +122,7 @@ class OrdinaryTypesTest {
 
     record Zoned(ZonedDateTime value) {}
 
-    private static Bytes imported(Codec<?> codec, String json) {
+    private static Bytes imported(TupleCodec<?> codec, String json) {
         TupleWriter row = new TupleWriter();
         JsonToTuple.row((Shape.RecordOf) codec.shape(), json).forEach(row::raw);
         return row.toBytes();
@@ -130,7 +130,7 @@ class OrdinaryTypesTest {
 
     @SuppressWarnings("unchecked")
     private static <T> String exportedAndImported(T row) {
-        Codec<T> codec = Codecs.NEWEST.of((Class<T>) row.getClass());
+        TupleCodec<T> codec = Codecs.NEWEST.of((Class<T>) row.getClass());
         String json =
                 TupleToJson.row((Shape.RecordOf) Shape.decode(codec.shape().encode()), codec.encode(row));
         assertThat(codec.decode(imported(codec, json))).isEqualTo(row);
@@ -192,7 +192,7 @@ class OrdinaryTypesTest {
 
     @Test
     void anImportedRowIsNoLargerThanTheStoredOne() {
-        Codec<Batch> codec = Codecs.NEWEST.of(Batch.class);
+        TupleCodec<Batch> codec = Codecs.NEWEST.of(Batch.class);
         Batch batch = new Batch(
                 List.of(new Sparse(0, "", Optional.empty(), List.of()), new Sparse(1, "", Optional.of(0L), List.of())));
         assertThat(imported(codec, exportedAndImported(batch).replace('\'', '"')))
@@ -233,7 +233,7 @@ class OrdinaryTypesTest {
         for (String tag : List.of("he", "zh-Hant-TW", "es-419", "ca-ES-valencia", "und-US")) {
             exportedAndImported(new Speaker(Locale.forLanguageTag(tag)));
         }
-        Codec<Speaker> codec = Codecs.NEWEST.of(Speaker.class);
+        TupleCodec<Speaker> codec = Codecs.NEWEST.of(Speaker.class);
         assertThatThrownBy(() -> codec.encode(new Speaker(new Locale("en_US"))))
                 .hasMessageContaining("no exact language tag");
         for (String tag : List.of("en_US", "iw", "art-lojban", "th-TH-u-nu-thai", "")) {
@@ -250,8 +250,8 @@ class OrdinaryTypesTest {
                 "{'raw':'','grid':[],'lists':[],'small':null,'large':null,'real':null,'any':[],'prices':[],'counts':{}}"
             })
     void arraysAndOtherCollectionsAndOptionalsAreStoredAsThePlainOnes(String json) {
-        Codec<Adapted> adapted = Codecs.NEWEST.of(Adapted.class);
-        Codec<Plain> plain = Codecs.NEWEST.of(Plain.class);
+        TupleCodec<Adapted> adapted = Codecs.NEWEST.of(Adapted.class);
+        TupleCodec<Plain> plain = Codecs.NEWEST.of(Plain.class);
         Bytes stored = plain.encode(plain.decode(imported(plain, json.replace('\'', '"'))));
 
         assertThat(adapted.shape()).isEqualTo(plain.shape());
@@ -261,12 +261,12 @@ class OrdinaryTypesTest {
 
     @Test
     void onlyAListOrTheNaturalOrderDecidesTheOrderOfACollection() {
-        Codec<Bag> bags = Codecs.NEWEST.of(Bag.class);
+        TupleCodec<Bag> bags = Codecs.NEWEST.of(Bag.class);
         assertThat(bags.decode(bags.encode(new Bag(new LinkedHashSet<>(List.of("b", "a")))))
                         .items())
                 .containsExactly("a", "b");
 
-        Codec<Ranking> rankings = Codecs.NEWEST.of(Ranking.class);
+        TupleCodec<Ranking> rankings = Codecs.NEWEST.of(Ranking.class);
         assertThat(rankings.decode(imported(rankings, "{\"id\":1,\"scores\":[2,1.5]}"))
                         .scores())
                 .hasToString("[1.5, 2]");
@@ -291,7 +291,7 @@ class OrdinaryTypesTest {
                 "Thu, 31 Jan 2030 12:00:00 GMT"
             })
     void aTimeWithOneMeaningIsRead(String text) {
-        Codec<Stamp> codec = Codecs.NEWEST.of(Stamp.class);
+        TupleCodec<Stamp> codec = Codecs.NEWEST.of(Stamp.class);
         assertThat(codec.decode(imported(codec, "{\"at\":\"" + text + "\"}")).at())
                 .hasToString("2030-01-31T12:00:00Z");
     }

@@ -4,11 +4,11 @@ import static io.quorate.tables.codec.Samples.EVERYTHING;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.tables.codec.Codec;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Samples.Everything;
 import io.quorate.tables.codec.Shape;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.wal.log.Bytes;
 import java.io.ByteArrayInputStream;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows as JSON, and the lines of a file. */
 class RowJsonTest {
-    private static final Codec<Everything> CODEC = Codecs.NEWEST.of(Everything.class);
+    private static final TupleCodec<Everything> CODEC = Codecs.NEWEST.of(Everything.class);
     private static final String JSON = """
             {"text":"a\\u0000é","flag":true,"small":-1,"large":1099511627776,"real":1.5,"raw":"AP8=",\
             "id":"ffffffff-ffff-ffff-0000-000000000002","at":"1970-01-01T00:04:16.000000005Z","span":"PT-0.001S",\
@@ -38,13 +38,13 @@ class RowJsonTest {
 
     record Sparse(String id, Map<Cell, Double> cells, String text, long count, Bytes raw, boolean flag, double real) {}
 
-    private static <T> T read(Codec<T> codec, String json) {
+    private static <T> T read(TupleCodec<T> codec, String json) {
         TupleWriter row = new TupleWriter();
         JsonToTuple.row((Shape.RecordOf) codec.shape(), json).forEach(row::raw);
         return codec.decode(row.toBytes());
     }
 
-    private static <T> String write(Codec<T> codec, T row) {
+    private static <T> String write(TupleCodec<T> codec, T row) {
         return TupleToJson.row((Shape.RecordOf) codec.shape(), codec.encode(row));
     }
 
@@ -57,7 +57,7 @@ class RowJsonTest {
     @ParameterizedTest
     @CsvSource({"-0.0, -0.0", "NaN, '\"NaN\"'", "-Infinity, '\"-Infinity\"'", "4.9E-324, 4.9E-324"})
     void oddDoublesAndFieldsThatAreNotStoredComeBack(double value, String json) {
-        Codec<Sparse> codec = Codecs.NEWEST.of(Sparse.class);
+        TupleCodec<Sparse> codec = Codecs.NEWEST.of(Sparse.class);
         Sparse row = new Sparse("a", Map.of(new Cell(1), value), "", 0, Bytes.EMPTY, false, 0);
         assertThat(write(codec, row))
                 .isEqualTo("{'id':'a','cells':[[{'x':1},?]],'text':'','count':0,'raw':'','flag':false,'real':0.0}"

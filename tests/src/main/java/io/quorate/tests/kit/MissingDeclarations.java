@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /** Finds what works only with a declaration that the application lacks. All replicas then go wrong alike, so no comparison shows it. */
-final class Declarations {
+final class MissingDeclarations {
     /** The methods that are called only if another one declares them. */
     private static final Map<String, String> HOOKS =
             new TreeMap<>(Map.of("trim", "trimsSinceVersion", "migrate", "migratesSinceVersion"));
 
-    private Declarations() {}
+    private MissingDeclarations() {}
 
     /**
      * An application that overrides a declaration may switch its hook off on purpose, so what that returns does not matter.

@@ -9,7 +9,7 @@ import io.quorate.wal.log.Bytes;
  *
  * @param <T> the type
  */
-public final class Codec<T> {
+public final class TupleCodec<T> {
     private static final int MAX_EXPECTED_BYTES = 1024;
     private static final int SIZE_TOLERANCE = 16;
 
@@ -17,13 +17,13 @@ public final class Codec<T> {
     /** About the size of the last value. Threads may race for it, because it only sizes a buffer. */
     private int expectedBytes;
 
-    Codec(Element element) {
+    TupleCodec(Element element) {
         this.element = element;
     }
 
     /** The codec of a scalar, for a caller that has only its shape. */
-    public static Codec<Object> of(Shape.Scalar scalar) {
-        return new Codec<>(new ScalarElement(scalar));
+    public static TupleCodec<Object> of(Shape.Scalar scalar) {
+        return new TupleCodec<>(new ScalarElement(scalar));
     }
 
     public Shape shape() {
