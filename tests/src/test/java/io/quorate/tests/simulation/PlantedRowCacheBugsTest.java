@@ -26,10 +26,8 @@ class PlantedRowCacheBugsTest {
             PointReads # latestSequence + 1 # latestSequence # writesAndSmallRefusals
             RowStripe # isCurrent.test(sequence) # true # writesAndSmallRefusals
             StagedParts # store.writePart(ranges, part, encoded) # store.writePart(ranges, new StateBatch(), encoded) # spills
-            StagedParts # writePart(keyspace, DeletedRanges.NONE, restored); \
-                # store.writePart(DeletedRanges.NONE, new StateBatch(), encoder.encode(DeletedRanges.NONE, restored, keyspace)); # refusedSpills
-            StagedParts # writePart(keyspace, DeletedRanges.NONE, restored); \
-                # store.writePart(DeletedRanges.NONE, new StateBatch(), encoder.encode(DeletedRanges.NONE, restored, keyspace)); # failedSpills
+            StagedParts # writePart(DeletedRanges.NONE, restored, # writePart(DeletedRanges.NONE, new StateBatch(), # refusedSpills
+            StagedParts # writePart(DeletedRanges.NONE, restored, # writePart(DeletedRanges.NONE, new StateBatch(), # failedSpills
             PointReads # if (!ranges.all().isEmpty()) # if (false) # deletedRanges
             PointReads # rows.change(current, key, value, next) # { if (value.isPresent() || changes.size() < 100 || changes.values().stream() \
                 .anyMatch(Optional::isPresent)) rows.change(current, key, value, next); } # trims
