@@ -2,9 +2,12 @@ package io.quorate.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.LoggerContext;
+import io.quorate.cli.logging.LogSetup;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.function.Consumer;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 
 /** What a command printed and how it ended, run within the test's JVM. */
@@ -37,7 +40,16 @@ public record CommandRun(int status, String out, String err) {
         int status = tree.setOut(new PrintWriter(out, true))
                 .setErr(new PrintWriter(err, true))
                 .execute(args);
+        if (args.length > 0 && args[0].equals("node")) {
+            forgetNodeLog();
+        }
         return new CommandRun(status, out.toString(), err.toString());
+    }
+
+    /** A node takes over the log of its process. The nodes of later tests in this JVM would treat that log as their own. */
+    private static void forgetNodeLog() {
+        ((LoggerContext) LoggerFactory.getILoggerFactory()).removeObject("quorate.log.node");
+        assertThat(LogSetup.nodeLog()).isEmpty();
     }
 
     /** Runs a line that has to succeed; with patience, where it asks a cluster. */

@@ -35,6 +35,7 @@ import io.quorate.statemachine.node.RestoreProgress;
 import io.quorate.statemachine.node.ops.NoteBoard;
 import io.quorate.statemachine.node.ops.ProtectionLapses.EndedArchive;
 import io.quorate.statemachine.shard.apply.SkipMark;
+import io.quorate.statemachine.shard.lifecycle.NodeAuthority;
 import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.statemachine.shard.salvage.SetAsideDirectory;
 import io.quorate.topology.Consensus;
@@ -287,9 +288,11 @@ class UnlistedSurvivorTest {
             ClusterCalls calls = NodeModules.calls(admin);
             calls.onMetadata(ShardOps.REMOVE, new ShardOps.Name(shard.value(), Optional.empty()));
         }
+        // The lost node gives up its host once the new metadata has told it of its removal.
+        NodeAuthority authority = cluster.host("n1").shards().authority();
         cluster.start("n2 n3");
         PeerId lost = cluster.nodes.node("n1").identity().peer();
-        await(() -> cluster.host("n1").shards().authority().facts().lost().contains(lost));
+        await(() -> authority.facts().lost().contains(lost));
         try (AdminClient delayed = new AdminClient(Optional.empty())) {
             delayed.sendAs(lost);
             assertThatThrownBy(() ->
