@@ -30,6 +30,7 @@ final class UserProject {
             "state-machine/raft",
             "state-machine/cluster",
             "state-machine/node",
+            "state-machine/tables",
             "procedure",
             "backup",
             "operations",
