@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("integration")
 class ReplicasTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Bytes LOST = Bytes.utf8("lost on n3");
+    private static final Bytes LOST = Bytes.utf8("lost on n3 elpljvjt");
+
+    /** Has the length and the CRC32C of {@link #LOST}. Any other value would halt the replica before the checks could read it. */
+    private static final Bytes SUBSTITUTE = Bytes.utf8("kept on n3 tnxgfwgj");
 
     /** Each test has a shard of its own on these three nodes. */
     private static InProcessCluster cluster;
@@ -59,7 +62,7 @@ class ReplicasTest {
         public ApplyResult apply(LogEntry entry, StateTransaction transaction) {
             ApplyResult result = ledger.apply(entry, transaction);
             if (entry.payload().equals(LOST)) {
-                transaction.delete(Ledger.key(entry.lsn()));
+                transaction.put(Ledger.key(entry.lsn()), SUBSTITUTE);
             }
             return result;
         }
