@@ -49,8 +49,11 @@ public record VersionSupport(VersionRange featureLevels, VersionRange applyVersi
     /** From this feature level on a log holds the digests of its entries' outcomes, and so does what is shipped or archived. */
     public static final int OUTCOMES = 12;
 
+    /** From this feature level on, shards count and keep the messages that they exchange, and a handler's exception is a refusal. */
+    public static final int SERVICES = 13;
+
     /** Feature levels of this build: what may lie in a log, beside what the application puts there. */
-    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, OUTCOMES);
+    public static final VersionRange FEATURE_LEVELS = new VersionRange(1, SERVICES);
 
     public VersionSupport {
         Objects.requireNonNull(featureLevels, "featureLevels");
