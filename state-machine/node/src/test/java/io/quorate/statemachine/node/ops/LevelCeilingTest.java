@@ -14,6 +14,7 @@ import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Compression;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.ShippedEntries;
@@ -25,9 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Checks the rule for a build that has two levels more than release 0.4. */
 class LevelCeilingTest {
-    private static final int NEWEST = 12;
+    private static final int NEWEST = VersionSupport.FEATURE_LEVELS.newest();
     private static final ShardId ORDERS = new ShardId("orders");
     private static final LogHistory HISTORY = LogHistory.of(new UUID(1, 2));
     private static final LevelCeiling WITHOUT_METADATA = new LevelCeiling(NEWEST, () -> {
@@ -47,7 +47,10 @@ class LevelCeilingTest {
         "11, 1, 12, 11",
         "12, 1, 12, 12",
         "12, 1, 11, 11",
-        "10, 11, 12, 11"
+        "10, 11, 12, 11",
+        "12, 1, 13, 12",
+        "12, 12, 13, 12",
+        "13, 12, 13, 13"
     })
     void aShardRisesAboveLevelTenOnlyAsFarAsItsCluster(int cluster, int current, int supported, int reached) {
         assertThat(inClusterAt(cluster).defaultLevel(ORDERS, current, supported))
@@ -76,6 +79,7 @@ class LevelCeilingTest {
                         + " run 'quorate shards upgrade meta' there first");
         assertThat(inClusterAt(11).objection(ORDERS, 10, 11)).isEmpty();
         assertThat(inClusterAt(11).objection(ORDERS, 11, 12)).isPresent();
+        assertThat(inClusterAt(12).objection(ORDERS, 12, 13)).isPresent();
     }
 
     @Test
