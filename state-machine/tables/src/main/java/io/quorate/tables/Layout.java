@@ -1,11 +1,13 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.Shape;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.wire.Catalog;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -116,9 +118,10 @@ final class Layout {
         return catalog;
     }
 
-    /** @param option a constant of {@link Catalog} */
-    boolean has(String option) {
-        return catalog.options().contains(option);
+    /** @param option a constant of {@link Catalog}, which a schema must declare only below feature level 13 */
+    boolean has(String option, ApplyContext entry) {
+        return entry.featureLevel() >= VersionSupport.SERVICES
+                || catalog.options().contains(option);
     }
 
     /** The value of {@link StoreKeys#HEAD} in a shard that has this catalog. */

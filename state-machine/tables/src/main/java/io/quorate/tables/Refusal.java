@@ -7,8 +7,8 @@ import java.util.Optional;
 
 /**
  * A request was refused, and has changed nothing. A handler throws this to undo its writes, timers and events, and {@link TableClient}
- * throws it to the caller with the same message and code. Any other exception from a command's handler halts the replica, unless the schema
- * {@linkplain Schema.Builder#refuseOnException refuses on exceptions}.
+ * throws it to the caller with the same message and code. Any other {@code RuntimeException} of a command's handler becomes a refusal with
+ * the code {@link #HANDLER_FAILED}. That is part of the shard's history, so fix the bug only for a new {@link Reads#version}.
  *
  * <p>The message is a command's result, so it must be the same on every replica. A caller other than a {@code TableClient} finds the code at
  * its end, as in {@code the balance is 5 [code: no-funds]}.
@@ -72,14 +72,14 @@ public final class Refusal extends RuntimeException {
     }
 
     /**
-     * Returns the code that the handler gave, or one of this class's constants. When the library refuses a command, its caller gets the code
-     * only if the schema has {@link Schema.Builder#refusalCodes}.
+     * Returns the code that the handler gave, or one of this class's constants. Below feature level 13, the library's refusals of commands
+     * may have none.
      */
     public Optional<String> code() {
         return Optional.ofNullable(code);
     }
 
-    /** Returns the text that a shard answers with. Clients of 0.7 know the library's refusals by their texts, so those gain no code unasked. */
+    /** Returns the text that a shard answers with. Old entries keep their results, in which the library's refusals have no codes. */
     String encode(boolean libraryCodes) {
         return new RefusalText(getMessage(), code().filter(any -> !fromLibrary || libraryCodes)).encode();
     }

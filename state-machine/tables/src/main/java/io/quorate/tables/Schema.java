@@ -300,11 +300,8 @@ public final class Schema {
         }
 
         /**
-         * Makes a {@code RuntimeException} of a command's or a timer's handler undo that command, instead of halting the replica. The caller
-         * gets a {@link Refusal} with the code {@link Refusal#HANDLER_FAILED}. Each node logs the exception, and counts it in the metric {@code
-         * quorate_handler_failures_total}. An {@code Error}, a failure of the store and a row that cannot be read still halt the replica.
-         *
-         * <p>The refusal is part of the shard's history, so fix such a bug as you change any rule: only for a new {@link Reads#version}.
+         * Makes a handler's exception a {@link Refusal} below feature level 13 too, where it would halt the replica. A new schema does not need
+         * this. One that has run with it must keep it, because its shards have stored the declaration.
          */
         public Builder refuseOnException() {
             options.putIfAbsent(Catalog.REFUSE_ON_EXCEPTION, version);
@@ -312,8 +309,8 @@ public final class Schema {
         }
 
         /**
-         * Sends the {@linkplain Refusal#code codes} of the library's own refusals to the callers of commands. That appends the code to the text
-         * which clients of 0.7, HTTP and the command line get. A handler's own codes, and those of queries, need no declaration.
+         * Gives the library's refusals of commands their {@linkplain Refusal#code codes} below feature level 13 too. A new schema does not need
+         * this. One that has run with it must keep it, because its shards have stored the declaration.
          */
         public Builder refusalCodes() {
             options.putIfAbsent(Catalog.REFUSAL_CODES, version);

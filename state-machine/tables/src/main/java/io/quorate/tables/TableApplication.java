@@ -127,17 +127,17 @@ public class TableApplication implements Application, Inspectable, MessageSender
         try {
             command = prepare(layout, entry, transaction);
         } catch (CodecException malformed) {
-            return refusal(layout, Refusal.of(Refusal.BAD_REQUEST, malformed.getMessage()));
+            return refusal(layout, transaction, Refusal.of(Refusal.BAD_REQUEST, malformed.getMessage()));
         }
         try {
             return ApplyResult.of(command.get());
         } catch (Refusal refusal) {
-            return refusal(layout, refusal);
+            return refusal(layout, transaction, refusal);
         }
     }
 
-    private static ApplyResult refusal(Layout layout, Refusal refusal) {
-        return ApplyResult.refusal(refusal.encode(layout.has(Catalog.REFUSAL_CODES)));
+    private static ApplyResult refusal(Layout layout, StateTransaction transaction, Refusal refusal) {
+        return ApplyResult.refusal(refusal.encode(layout.has(Catalog.REFUSAL_CODES, transaction)));
     }
 
     /** Decodes a command without running it. */
@@ -151,12 +151,8 @@ public class TableApplication implements Application, Inspectable, MessageSender
                     request,
                     entry,
                     transaction,
-                    (handler, encoded, message, context) -> run(
-                            layout,
-                            handler,
-                            message,
-                            transaction,
-                            writes(layout, context, keyUse(handler, encoded, message))));
+                    (handler, encoded, message, context) ->
+                            run(layout, handler, message, context, transaction, keyUse(handler, encoded, message)));
         } else if (command.startsWith(Reserved.MARK)) {
             Reserved reserved = Reserved.decode(command);
             ReservedRequests.validate(layout, reserved);
@@ -166,28 +162,22 @@ public class TableApplication implements Application, Inspectable, MessageSender
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
         Request<?> request = handler.decode(in);
-        return () -> run(
-                layout,
-                handler,
-                request,
-                transaction,
-                writes(layout, CommandContext.of(entry), keyUse(handler, command, request)));
+        return () ->
+                run(layout, handler, request, CommandContext.of(entry), transaction, keyUse(handler, command, request));
     }
 
-    private Function<StateTransaction, Writes> writes(Layout layout, CommandContext context, KeyUse keys) {
-        return state -> new Writes(layout, context, state, keys, emitTimes);
-    }
-
-    private static Bytes run(
+    private Bytes run(
             Layout layout,
             Handler<?, ?> handler,
             Request<?> request,
+            CommandContext context,
             StateTransaction transaction,
-            Function<StateTransaction, Writes> writes) {
-        return layout.has(Catalog.REFUSE_ON_EXCEPTION)
-                ? HandlerFailures.contain(
-                        handler.name(), transaction, state -> handler.run(request, writes.apply(state)))
-                : handler.run(request, writes.apply(transaction));
+            KeyUse keys) {
+        Function<StateTransaction, Bytes> call =
+                state -> handler.run(request, new Writes(layout, context, state, keys, emitTimes));
+        return layout.has(Catalog.REFUSE_ON_EXCEPTION, transaction)
+                ? HandlerFailures.contain(handler.name(), context.entry, transaction, call)
+                : call.apply(transaction);
     }
 
     @Override

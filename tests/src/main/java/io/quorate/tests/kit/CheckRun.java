@@ -51,9 +51,8 @@ final class CheckRun {
     CheckRun(Settings settings, Optional<OtherJvms> jvms) {
         this.settings = settings;
         this.subject = settings.subject();
-        this.leaders = subject.leaders(
-                !settings.ignored().contains(Finding.DECLARATION_MISSING),
-                problem -> unnamedKey = unnamedKey.or(() -> Optional.of(problem)));
+        this.leaders =
+                subject.leaders(settings.ignored(), problem -> unnamedKey = unnamedKey.or(() -> Optional.of(problem)));
         this.jvms = jvms;
         this.sample = subject.newInstance();
     }

@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
@@ -81,6 +82,7 @@ final class DrivenReplica implements AutoCloseable {
     private StateStore store;
     private ReplicaStateMachine machine;
     private Optional<Path> checkpoint = Optional.empty();
+    private Consumer<RuntimeException> failures = failure -> {};
     private int checkpoints;
     private boolean open;
 
@@ -116,7 +118,13 @@ final class DrivenReplica implements AutoCloseable {
         unwrapped = instance;
         machine = new ReplicaStateMachine(
                 store, application, SessionLimits.FEATURE_LEVEL_1, beginning, EntryVerdicts.NONE, EntryJournal.NONE);
+        machine.reportFailuresTo(failure -> failures.accept(failure));
         machine.checkVersions();
+    }
+
+    /** Sets who hears of the bugs that the application catches, also after it is reopened. */
+    void reportFailuresTo(Consumer<RuntimeException> observer) {
+        failures = observer;
     }
 
     /** Returns the consensus index of the next batch, from 0. */

@@ -40,6 +40,7 @@ final class GuardedApplication implements Application {
     private long entryMillis;
     private boolean skipsHints;
     private boolean checksDeclarations;
+    private boolean checksCaughtBugs;
     private Optional<Bytes> stepPosition = Optional.empty();
 
     GuardedApplication(Application application) {
@@ -85,6 +86,11 @@ final class GuardedApplication implements Application {
     GuardedApplication checkingDeclarations() {
         checksDeclarations = true;
         return this;
+    }
+
+    /** Also objects to a bug that the application turns into a refusal, as one of tables does with a handler's exception. */
+    void checkCaughtBugs() {
+        checksCaughtBugs = true;
     }
 
     Application unguarded() {
@@ -197,6 +203,13 @@ final class GuardedApplication implements Application {
             guarded.end();
         }
         checkManners();
+        if (checksCaughtBugs && guarded.reported().isPresent()) {
+            throw new BrokenRule(
+                    finding,
+                    "a handler threw at lsn " + entry.lsn() + " for " + Observation.name(entry.record()) + ": "
+                            + guarded.reported().get() + ". If the command is at fault, throw a Refusal",
+                    guarded.reported().get());
+        }
         if (checksDeclarations && guarded.readWallClock()) {
             MissingDeclarations.checkWallClock(application, entry);
         }

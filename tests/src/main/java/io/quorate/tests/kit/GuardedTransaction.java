@@ -14,6 +14,7 @@ final class GuardedTransaction implements StateTransaction, Timers {
     private final Thread owner = Thread.currentThread();
     private volatile boolean over;
     private boolean readWallClock;
+    private Optional<RuntimeException> reported = Optional.empty();
 
     GuardedTransaction(StateTransaction transaction, Consumer<String> onMisuse) {
         this.transaction = transaction;
@@ -26,6 +27,11 @@ final class GuardedTransaction implements StateTransaction, Timers {
 
     boolean readWallClock() {
         return readWallClock;
+    }
+
+    /** Returns the first bug that the application has caught and reported. */
+    Optional<RuntimeException> reported() {
+        return reported;
     }
 
     private StateTransaction checked(String use) {
@@ -87,6 +93,7 @@ final class GuardedTransaction implements StateTransaction, Timers {
     @Override
     public void reportFailure(RuntimeException failure) {
         checked("reportFailure").reportFailure(failure);
+        reported = reported.or(() -> Optional.of(failure));
     }
 
     @Override

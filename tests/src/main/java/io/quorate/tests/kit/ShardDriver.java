@@ -29,6 +29,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs an application as a shard of one replica, for unit tests. It uses the state machine of a real replica, but no port, no background
@@ -55,6 +57,8 @@ public final class ShardDriver implements AutoCloseable {
     /** Ends a trim that never finishes, and timers that set each other without letting time pass. */
     private static final int MOST_STEPS = 100_000;
 
+    private static final Logger log = LoggerFactory.getLogger(ShardDriver.class);
+
     private final DrivenLeader leader;
     private final UnnamedKeys unnamedKeys;
     private final List<ShardDriver> halves = new ArrayList<>();
@@ -69,6 +73,8 @@ public final class ShardDriver implements AutoCloseable {
         this.leader = new DrivenLeader(replica, START.toEpochMilli());
         this.unnamedKeys = unnamedKeys;
         unnamedKeys.watch(replica.namer());
+        replica.reportFailuresTo(
+                failure -> log.warn("[{}] a handler has failed", replica.site().shard(), failure));
     }
 
     /**

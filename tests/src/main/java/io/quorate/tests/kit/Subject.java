@@ -5,6 +5,7 @@ import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.store.StateStoreFactory;
 import io.quorate.topology.ShardId;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -31,13 +32,16 @@ final class Subject {
     }
 
     /** Returns the subject for the leaders of the build under test. Call this once, because its directories are numbered separately. */
-    Subject leaders(boolean checksDeclarations, Consumer<String> unnamedKeys) {
+    Subject leaders(Set<Finding> ignored, Consumer<String> unnamedKeys) {
         return new Subject(application, stores, directory.resolve("leaders"), instance -> {
             if (instance instanceof Inspectable inspectable) {
                 inspectable.reportUnnamedKeysTo(unnamedKeys);
             }
             GuardedApplication guarded = new GuardedApplication(instance);
-            return checksDeclarations ? guarded.checkingDeclarations() : guarded;
+            if (!ignored.contains(Finding.APPLY_FAILED)) {
+                guarded.checkCaughtBugs();
+            }
+            return ignored.contains(Finding.DECLARATION_MISSING) ? guarded : guarded.checkingDeclarations();
         });
     }
 

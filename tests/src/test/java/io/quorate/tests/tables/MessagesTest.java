@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.tables.Event;
 import io.quorate.tables.Refusal;
-import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.Reserved.RawPage;
@@ -127,12 +126,8 @@ class MessagesTest {
     }
 
     @Test
-    void anExceptionHaltsTheReceiverUnlessTheSchemaRefusesOnIt() {
-        post("ann", "zoe", "bug");
-        assertThatThrownBy(root::deliverMessages).hasRootCauseInstanceOf(ArithmeticException.class);
-
-        try (ShardDriver lenient = ShardDriver.of(
-                () -> new TableApplication(Mail.builder().refuseOnException().build()))) {
+    void aMessageWhoseHandlerFailsIsKeptAndTheNextOneArrives() {
+        try (ShardDriver lenient = ShardDriver.of(Mail::new)) {
             lenient.apply(Mail.SCHEMA.encode(new Post("ann", "zoe", List.of("bug", "fine"))));
             lenient.deliverMessages();
             assertThat(Messages.Refused.CODEC

@@ -30,7 +30,7 @@ class PinnedTablesTest {
 
     @Test
     void requestsResultsRefusalsCursorsAndTheStoreKeepTheirBytes() throws IOException {
-        try (ShardDriver shard = ShardDriver.of(Library::new, 1)) {
+        try (ShardDriver shard = ShardDriver.of(() -> Level12.of(new Library()), 1)) {
             Book red = new Book("a", 1, "ann", "red");
             Bytes insert = new Reserved.Insert(
                             "books", List.of(Codecs.NEWEST.of(Book.class).encode(red.at("b")), Bytes.utf8("?")))

@@ -16,6 +16,7 @@ import io.quorate.tables.Table;
 import io.quorate.tables.TableApplication;
 import io.quorate.tables.TableClient;
 import io.quorate.tables.Writes;
+import io.quorate.tests.kit.ApplicationCheck;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
@@ -25,6 +26,7 @@ import io.quorate.wal.log.IdempotencyKey;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.Lsn;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -141,19 +143,28 @@ class RefusalsTest {
     record Quote(String text) implements Quoting<String> {}
 
     @Test
-    void theLibrarysRefusalsOfCommandsGainTheirCodesWithTheVersionThatAsksForThem() {
-        Add twice = new Add("tea", Step.INSERT_AGAIN);
+    void theLibrarysRefusalsOfCommandsHaveTheirCodes() {
+        Refusal refusal = refusalOf(new Add("tea", Step.INSERT_AGAIN));
+        assertThat(refusal).hasMessage("table items already has a row with this key");
+        assertThat(refusal.code()).contains(Refusal.DUPLICATE_KEY);
+    }
+
+    @Test
+    void oldEntriesHaveCodesAndRefuseOnExceptionsOnlyFromTheVersionThatDeclaresIt() {
+        Bytes twice = SCHEMA.encode(new Add("tea", Step.INSERT_AGAIN));
+        Bytes failing = SCHEMA.encode(new Add("tea", Step.FAIL));
         String text = "table items already has a row with this key";
-        assertThat(shard.apply(SCHEMA.encode(twice)).value().utf8()).isEqualTo(text);
-        shard.upgrade(2);
-        assertThat(shard.apply(SCHEMA.encode(twice)).value().utf8()).isEqualTo(text + " [code: duplicate-key]");
-        assertThat(refusalOf(twice)).hasMessage(text);
-        assertThat(refusalOf(twice).code()).contains(Refusal.DUPLICATE_KEY);
+        try (ShardDriver first = ShardDriver.of(() -> Level12.of(new TableApplication(SCHEMA)), 1);
+                ShardDriver second = ShardDriver.of(() -> Level12.of(new TableApplication(SCHEMA)), 2)) {
+            assertThat(first.apply(twice).value().utf8()).isEqualTo(text);
+            assertThatThrownBy(() -> first.apply(failing)).hasStackTraceContaining("NoSuchElementException");
+            assertThat(second.apply(twice).value().utf8()).isEqualTo(text + " [code: duplicate-key]");
+            assertThat(second.apply(failing).value().utf8()).endsWith("[code: handler-failed]");
+        }
     }
 
     @Test
     void anExceptionUndoesItsCommandAndTheShardGoesOn() {
-        shard.upgrade(2);
         Map<Bytes, Bytes> before = shard.state();
         Refusal refusal = refusalOf(new Add("tea", Step.FAIL));
         assertThat(refusal).hasMessage("the handler of Add threw java.util.NoSuchElementException");
@@ -166,11 +177,44 @@ class RefusalsTest {
         assertThat(client.call(new Browse("tea", 1))).isOne();
     }
 
+    sealed interface Alarms<R> extends Request<R> {}
+
+    record Wind(String name) implements Alarms<Item> {}
+
+    record Ring(String name) implements Alarms<Integer> {}
+
     @Test
-    void anExceptionHaltsBeforeThatVersion() {
-        assertThatThrownBy(() -> client.call(new Add("tea", Step.FAIL)))
-                .isNotInstanceOf(Refusal.class)
-                .hasStackTraceContaining("NoSuchElementException");
+    void aTimerWhoseHandlerFailsIsRepeatedUntilAVersionMendsIt() {
+        Schema alarms = Schema.builder("alarms", Alarms.class)
+                .table(ITEMS)
+                .command(Wind.class, (it, state) -> {
+                    Item item = state.put(ITEMS, new Item(it.name()));
+                    state.schedule(ITEMS, item, Duration.ZERO, new Ring(it.name()));
+                    return item;
+                })
+                .timer(Ring.class, (it, state) -> 1 / (state.version() - 1))
+                .version(2)
+                .build();
+        try (ShardDriver driver = ShardDriver.of(() -> new TableApplication(alarms), 1)) {
+            driver.apply(alarms.encode(new Wind("tea")));
+            assertThat(driver.advanceTime(Duration.ofMinutes(6))).hasSize(2).allMatch(it -> it.result()
+                    .refused());
+            driver.upgrade(2);
+            assertThat(driver.advanceTime(Duration.ofHours(1))).hasSize(1).noneMatch(it -> it.result()
+                    .refused());
+        }
+    }
+
+    @Test
+    void theKitStillFindsAHandlersExceptionButNotItsRefusal() {
+        assertThat(checkOf(Step.REFUSE).check().histories()).isEqualTo(2);
+        assertThatThrownBy(checkOf(Step.FAIL)::check).hasMessageContainingAll("APPLY_FAILED", "NoSuchElementException");
+    }
+
+    private static ApplicationCheck checkOf(Step step) {
+        return ApplicationCheck.of(() -> new TableApplication(SCHEMA), random -> SCHEMA.encode(new Add("tea", step)))
+                .histories(2, 3)
+                .otherJvms(0);
     }
 
     @Test

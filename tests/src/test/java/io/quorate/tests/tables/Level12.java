@@ -1,0 +1,42 @@
+package io.quorate.tests.tables;
+
+import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.wal.log.VersionSupport;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+
+/** Shows an application the feature level of release 0.8, as the entries of an old log do. */
+final class Level12 {
+    private Level12() {}
+
+    static Application of(Application application) {
+        return (Application) Proxy.newProxyInstance(
+                Application.class.getClassLoader(), new Class<?>[] {Application.class}, (proxy, method, args) -> {
+                    for (int i = 0; args != null && i < args.length; i++) {
+                        if (args[i] instanceof StateTransaction transaction) {
+                            args[i] = of(transaction);
+                        }
+                    }
+                    return invoke(application, method, args);
+                });
+    }
+
+    private static Object of(StateTransaction transaction) {
+        return Proxy.newProxyInstance(
+                Application.class.getClassLoader(),
+                new Class<?>[] {StateTransaction.class},
+                (proxy, method, args) -> method.getName().equals("featureLevel")
+                        ? VersionSupport.OUTCOMES
+                        : invoke(transaction, method, args));
+    }
+
+    private static Object invoke(Object target, Method method, Object[] args) throws Throwable {
+        try {
+            return method.invoke(target, args);
+        } catch (InvocationTargetException e) {
+            throw e.getCause();
+        }
+    }
+}
