@@ -2,6 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
 import java.util.random.RandomGenerator;
 
 /** One run of a command's handler. A client's command and a timer have their entry to themselves, and the messages of a batch share one. */
@@ -21,10 +23,18 @@ final class CommandContext {
         return new CommandContext(entry, false);
     }
 
-    static CommandContext ofMessage(LogEntry entry, long revision, RandomGenerator random) {
+    /** From feature level 13, a message draws only a seed from its batch, so that a refused handler's draws change no later message. */
+    static CommandContext ofMessage(LogEntry entry, long revision, RandomGenerator ofBatch, int featureLevel) {
         CommandContext context = new CommandContext(entry, true);
         context.revision = revision;
-        context.random = random;
+        context.random = featureLevel < VersionSupport.SERVICES
+                ? ofBatch
+                : new LogEntry(
+                                new Lsn(ofBatch.nextLong() >>> 1),
+                                entry.epoch(),
+                                entry.timestampMillis(),
+                                entry.record())
+                        .random();
         return context;
     }
 

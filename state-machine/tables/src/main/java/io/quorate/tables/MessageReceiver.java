@@ -80,7 +80,7 @@ final class MessageReceiver {
         } catch (CodecException unknown) {
             return Optional.of(unknown.getMessage() + "; deploy the sender's build, and run 'quorate shards upgrade'");
         }
-        CommandContext context = CommandContext.ofMessage(entry, nextRevision, random);
+        CommandContext context = CommandContext.ofMessage(entry, nextRevision, random, transaction.featureLevel());
         transaction.keepChanges();
         try {
             handlers.run(handler, encoded, request, context);

@@ -2,6 +2,8 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Refused;
@@ -10,9 +12,15 @@ import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.VersionSupport;
 import java.util.Optional;
 
-/** Keeps the messages that their handlers have refused, for an operator. They are the events of an outbox, so a split divides them. */
+/**
+ * Keeps the messages that their handlers have refused, for an operator. They are the events of an outbox, so a split divides them.
+ *
+ * <p>From feature level 13, the reason and the code have a row of their own. No check compares its value, and no step of a trim reads it, so
+ * builds may word a refusal differently.
+ */
 final class RefusedMessages {
     /** Bounds the time of one count. */
     static final int MAX_COUNTED = 10_000;
@@ -25,8 +33,41 @@ final class RefusedMessages {
             .toBytes();
 
     private static final Span ALL = Span.of(PREFIX, 0);
+    private static final Bytes WORDINGS =
+            new TupleWriter().integer(0).string("refusals").toBytes();
+
+    private record Wording(String reason, Optional<String> code) {
+        static final TupleCodec<Wording> CODEC = Codecs.NEWEST.of(Wording.class);
+    }
 
     private RefusedMessages() {}
+
+    static boolean isWording(Bytes key) {
+        return key.startsWith(WORDINGS);
+    }
+
+    private static Bytes wordingKey(Bytes key) {
+        return StoreKeys.join(WORDINGS, StoreKeys.tail(key, PREFIX.length()));
+    }
+
+    /** Deletes the row of any event, with its wording if it is a refused message that has one. */
+    static void deleteEvent(StateTransaction transaction, Bytes key) {
+        transaction.delete(key);
+        if (key.startsWith(PREFIX) && transaction.get(wordingKey(key)).isPresent()) {
+            transaction.delete(wordingKey(key));
+        }
+    }
+
+    private static Bytes withWording(StateView view, Bytes key, Bytes row) {
+        return view.get(wordingKey(key))
+                .map(Wording.CODEC::decode)
+                .map(wording -> {
+                    Refused kept = Refused.CODEC.decode(row);
+                    return Refused.CODEC.encode(
+                            new Refused(kept.atMillis(), kept.request(), wording.reason(), wording.code()));
+                })
+                .orElse(row);
+    }
 
     static void keep(StateTransaction transaction, Bytes request, long revision, long millis, Refusal refusal) {
         Bytes key = new TupleWriter()
@@ -36,7 +77,12 @@ final class RefusedMessages {
                 .toBytes();
         // The round trip replaces a lone surrogate, which a tuple cannot hold.
         String reason = Bytes.utf8(refusal.getMessage()).utf8();
-        transaction.put(key, Refused.CODEC.encode(new Refused(millis, request, reason, refusal.code())));
+        if (transaction.featureLevel() < VersionSupport.SERVICES) {
+            transaction.put(key, Refused.CODEC.encode(new Refused(millis, request, reason, refusal.code())));
+        } else {
+            transaction.put(key, Refused.CODEC.encode(new Refused(millis, request, "", Optional.empty())));
+            transaction.put(wordingKey(key), Wording.CODEC.encode(new Wording(reason, refusal.code())));
+        }
     }
 
     static long count(StateView view) {
@@ -48,7 +94,7 @@ final class RefusedMessages {
     static RawPage page(StateView view, Optional<Bytes> after) {
         return after.map(tail -> ALL.after(StoreKeys.join(PREFIX, tail)))
                 .orElse(ALL)
-                .page(view, PAGE_ROWS, (key, row) -> row);
+                .page(view, PAGE_ROWS, (key, row) -> withWording(view, key, row));
     }
 
     /** Returns the number of messages that it has found. */
@@ -59,7 +105,7 @@ final class RefusedMessages {
             Bytes key = StoreKeys.join(PREFIX, tail);
             Optional<Bytes> row = transaction.get(key);
             if (row.isPresent() && transaction.owns(RoutingKeys.of(tail, 0))) {
-                transaction.delete(key);
+                deleteEvent(transaction, key);
                 if (command.sendAgain()) {
                     Bytes request = Refused.CODEC.decode(row.get()).request();
                     MessageQueue.add(

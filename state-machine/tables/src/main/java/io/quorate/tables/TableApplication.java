@@ -185,6 +185,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
         return new MessageCourier(sender, network);
     }
 
+    /** Returns true for the row with the reason of a refused message. API: internal. */
+    @Override
+    public final boolean isWording(Bytes key) {
+        return RefusedMessages.isWording(key);
+    }
+
     @Override
     public final Report inspect(StateView view) {
         Layout layout = StoredCatalog.read(schema, view).orElseGet(() -> schema.layout(schema.oldestVersion()));
@@ -331,7 +337,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 continue;
             }
             if (event) {
-                transaction.delete(row.key());
+                RefusedMessages.deleteEvent(transaction, row.key());
             } else {
                 layout.get().table(name).delete(transaction, row.key(), row.row());
             }

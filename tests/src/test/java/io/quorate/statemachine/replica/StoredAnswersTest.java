@@ -92,6 +92,28 @@ class StoredAnswersTest {
     }
 
     @Test
+    void theWordsOfARefusalCountTowardsTheLimitOnlyInOldLogs() {
+        assertThat(countedForRefusal(VersionSupport.OUTCOMES, "no")).isEqualTo(130);
+        assertThat(countedForRefusal(VersionSupport.SERVICES, "no")).isEqualTo(192);
+        assertThat(countedForRefusal(VersionSupport.SERVICES, "no".repeat(100))).isEqualTo(192);
+        assertThat(countedForRefusal(VersionSupport.SERVICES, "no".repeat(1000)))
+                .isEqualTo(192);
+    }
+
+    /** Also checks that its expiry frees as much. */
+    private long countedForRefusal(int level, String words) {
+        StoredAnswers answers = new StoredAnswers(store, false, maxBytes, () -> level);
+        answers.begin(new StateBatch());
+        LogRecord plain = LogRecord.sessionless(EntryKind.USER, Bytes.EMPTY);
+        answers.applied(
+                new LogEntry(new Lsn(1), 1, 0, plain.keyedBy(new IdempotencyKey("a"))), ApplyResult.refusal(words));
+        long counted = answers.bytes();
+        answers.applied(new LogEntry(new Lsn(2), 1, DAY, plain), ApplyResult.OK);
+        assertThat(answers.bytes()).isZero();
+        return counted;
+    }
+
+    @Test
     void aFullShardRejectsNewKeysRatherThanDropOneWithinTenMinutes() {
         List.of("a", "b", "c", "d").forEach(key -> append(key, 0, 0));
         assertThat(append("e", TEN_MINUTES - 1, 0)).isEqualTo(RejectReason.TOO_MANY_IDEMPOTENCY_KEYS);

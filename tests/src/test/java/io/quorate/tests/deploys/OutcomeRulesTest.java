@@ -65,6 +65,7 @@ class OutcomeRulesTest {
     private Path directory;
 
     private final List<EntryBatch> log = new ArrayList<>();
+    private int level = VersionSupport.OUTCOMES;
 
     private record Scripted(UnaryOperator<String> build) implements Application {
         @Override
@@ -87,6 +88,8 @@ class OutcomeRulesTest {
                     case "fill" ->
                         IntStream.range(0, Integer.parseInt(words[2]))
                                 .forEach(i -> state.put(Bytes.utf8(words[1] + i), key));
+                    case "keep" -> state.keepChanges();
+                    case "undo" -> state.undoChanges();
                     case "refuse" -> result = ApplyResult.refusal(words[1]);
                     default -> result = ApplyResult.of(key);
                 }
@@ -119,7 +122,7 @@ class OutcomeRulesTest {
         }
 
         void open() {
-            LogBeginning beginning = new LogBeginning(new LogVersions(VersionSupport.OUTCOMES, 1), GROUP, false);
+            LogBeginning beginning = new LogBeginning(new LogVersions(level, 1), GROUP, false);
             machine = new ReplicaStateMachine(
                     store,
                     new Scripted(build),
@@ -201,6 +204,32 @@ class OutcomeRulesTest {
         assertThat(Optional.ofNullable(difference(follower::follows))
                         .map(found -> List.of(found.firstLsn(), found.lastLsn())))
                 .isEqualTo(isSame ? Optional.empty() : Optional.of(List.of(2L, 2L)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "13, put:a:1 keep:- undo:-, put:a:1 keep:- put:a:2 timer:t:5 cancel:old range:z:zz undo:-, true",
+        "12, put:a:1 keep:- undo:-, put:a:1 keep:- put:a:2 undo:-, false",
+        "13, keep:- undo:- put:a:0 put:a:1, keep:- fill:k:70000 undo:- put:a:1, true",
+        "13, put:a:1 keep:- put:b:1 undo:-, put:a:2 keep:- put:b:1 undo:-, false",
+        "13, keep:- put:a:1 undo:-, keep:- put:a:1, false",
+        "13, put:a:1 keep:- put:a:2 keep:-, put:a:2 keep:- put:a:1 keep:-, false"
+    })
+    void undoneChangesCountOnlyInOldLogs(int featureLevel, String first, String edited, boolean isSame) {
+        level = featureLevel;
+        onlyWhatAnEntryDidToTheStateCounts(first, edited, isSame);
+    }
+
+    @Test
+    void anUnwritableJournalIsReportedUntilItHasTheNewestOutcome() throws IOException {
+        Path file = directory.resolve("absent").resolve("journal");
+        Replica leader = new Replica(UNCHANGED, journaled(file)).leads(false, "put:wine:1", "put:a:1");
+        assertThat(leader.check.journalFailure()).get().asString().contains("cannot write " + file);
+
+        Files.createDirectory(file.getParent());
+
+        assertThat(leader.check.journalFailure()).isEmpty();
+        assertThat(difference(new Replica(STRICT, journaled(file))::follows)).isNotNull();
     }
 
     /** Replicas of different releases compare these bytes. */

@@ -1,7 +1,9 @@
 package io.quorate.statemachine.app;
 
+import io.quorate.wal.log.Bytes;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 import java.util.function.Consumer;
 
 /** What an {@link Application} that knows the meaning of its rows, as one of tables does, can tell its node and the test kit. */
@@ -43,6 +45,18 @@ public interface Inspectable {
             MessageCounts messages,
             Optional<String> badRow,
             boolean partial) {}
+
+    /** Returns true if a row holds only the words of a refusal, which may differ between builds. No write may depend on its value. */
+    default boolean isWording(Bytes key) {
+        return false;
+    }
+
+    /** Returns a function from a key and its value to the bytes that all replicas of an application must agree on. */
+    static BinaryOperator<Bytes> comparedValues(Application application) {
+        return application instanceof Inspectable inspectable
+                ? (key, value) -> inspectable.isWording(key) ? Bytes.EMPTY : value
+                : (key, value) -> value;
+    }
 
     /** Reads a bounded part of the state, under the rules of {@link Application#query}. */
     Report inspect(StateView view);

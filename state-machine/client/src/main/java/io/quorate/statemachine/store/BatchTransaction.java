@@ -109,7 +109,7 @@ public final class BatchTransaction implements StateTransaction {
         return timelines.applyAsLong(entry);
     }
 
-    /** Sets what {@link #keepChanges} and {@link #undoChanges} do to the timers. API: internal. */
+    /** Sets what {@link #keepChanges} and {@link #undoChanges} do to the timers and to the digest of outcomes. API: internal. */
     public void useTimerSavepoints(Runnable keep, Runnable undo) {
         keepTimers = keep;
         undoTimers = undo;

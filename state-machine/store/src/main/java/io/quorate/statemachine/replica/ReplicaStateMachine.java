@@ -1,6 +1,7 @@
 package io.quorate.statemachine.replica;
 
 import io.quorate.statemachine.app.Application;
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.replica.outcome.BatchOutcome;
 import io.quorate.statemachine.replica.outcome.OutcomeChain;
 import io.quorate.statemachine.replica.outcome.OutcomeCheck;
@@ -158,6 +159,7 @@ public final class ReplicaStateMachine {
         sessions = system.followed().isCopying() ? new WriterSessions(limits) : StoredSessions.load(store, limits);
         sequencer = new BatchSequencer(sessions, system, position.lsn(), position.clusterTimeMillis());
         digests = new OutcomeChain(store, !system.followed().isCopying());
+        digests.effects().compareValuesBy(Inspectable.comparedValues(application));
         logsOutcomes = versions().featureLevel() >= VersionSupport.OUTCOMES;
         timers = new StoredTimers(store, system, digests.effects());
         sequencer.checkTimersWith(timers::isPending);
@@ -187,7 +189,7 @@ public final class ReplicaStateMachine {
         transaction.useRangeOwnership((from, to) -> keys.owned().ownsAll(from, to));
         transaction.useFeatureLevel(() -> system.versions().current().featureLevel());
         transaction.useTimers(timers);
-        transaction.useTimerSavepoints(timers::savepoint, timers::rollback);
+        transaction.useTimerSavepoints(this::keepChanges, this::undoChanges);
         transaction.useAnswers(answers::forgetKeyIfRefused);
         transaction.useFailures(failure -> failures.accept(failure));
         transaction.useWallClock(wallClock::millisOf);
@@ -195,6 +197,21 @@ public final class ReplicaStateMachine {
         transaction.useTimelines(entry -> system.numbering().get().epochOf(entry.lsn(), 0));
         keys.begin(batch, transaction);
         migration.begin(batch, transaction);
+    }
+
+    private void keepChanges() {
+        timers.savepoint();
+        if (versions().featureLevel() >= VersionSupport.SERVICES) {
+            digests.effects().keep();
+        }
+    }
+
+    /** Below the feature level, the digest also covers what is undone. */
+    private void undoChanges() {
+        timers.rollback();
+        if (versions().featureLevel() >= VersionSupport.SERVICES) {
+            digests.effects().undo();
+        }
     }
 
     /** Reports each of the application's entries before the store has it. After a failure, an entry may be reported again. */

@@ -36,6 +36,7 @@ import java.util.function.IntSupplier;
  * </pre>
  *
  * <p>Flag 1 marks a refusal. From feature level 10, flag 2 marks a large result: {@link StoredResults} has it, and the row has its digest.
+ * From level 13, flag 4 marks a refusal that counts a fixed size, so that its words do not decide when keys are dropped or rejected.
  *
  * <p>The digit is the format's version. The limits decide what is applied, so they belong to feature level 9 and are not settings. After
  * each entry the rows depend only on the entries so far, so a standby has those of its primary. An instance is owned by the thread that
@@ -62,6 +63,8 @@ final class StoredAnswers {
 
     private static final int REFUSED = 1;
     private static final int APART = 2;
+    private static final int FIXED_SIZE = 4;
+    private static final int REFUSAL_BYTES = 64;
     /** Bounds the work of one entry after an idle day. */
     private static final int EXPIRED_PER_ENTRY = 2;
 
@@ -72,11 +75,11 @@ final class StoredAnswers {
     /** @param value the result, or its digest if it is stored apart */
     private record Answer(long timeMillis, Lsn lsn, Bytes key, Bytes command, int flags, Bytes value) {
         long bytes() {
-            return KEY_BYTES + (long) value.length();
+            return KEY_BYTES + (long) ((flags & FIXED_SIZE) == 0 ? value.length() : REFUSAL_BYTES);
         }
 
         Bytes encode() {
-            return new Encoder((int) bytes())
+            return new Encoder(KEY_BYTES + value.length())
                     .u64(timeMillis)
                     .u64(lsn.value())
                     .raw(key)
@@ -237,12 +240,13 @@ final class StoredAnswers {
         if (key.isPresent() && !forgotten) {
             boolean apart =
                     result.value().length() > INLINE_BYTES && featureLevel.getAsInt() >= VersionSupport.OWNERSHIP;
+            int refusal = featureLevel.getAsInt() >= VersionSupport.SERVICES ? REFUSED | FIXED_SIZE : REFUSED;
             Answer answer = new Answer(
                     now,
                     entry.lsn(),
                     key.get(),
                     IdempotencyKey.digestOf(entry.payload()),
-                    (result.refused() ? REFUSED : 0) | (apart ? APART : 0),
+                    (result.refused() ? refusal : 0) | (apart ? APART : 0),
                     apart ? results.add(result.value(), now) : result.value());
             batch.put(
                     Keyspace.SYSTEM,

@@ -230,7 +230,7 @@ public final class StoredTimers implements Timers {
         }
         if (result.refused()) {
             rollback();
-            effects.drain();
+            effects.undo();
             if (fired.isPresent() && repeatAtMillis.isPresent()) {
                 schedule(
                         fired.get().id(),

@@ -74,6 +74,7 @@ public record ClusterFinding(
         REPLICA_DAMAGED(Severity.WARNING),
         REPLICA_DIVERGED(Severity.WARNING),
         OUTCOME_DIFFERS(Severity.WARNING),
+        OUTCOMES_UNRECORDED(Severity.WARNING),
         REPLICA_SET_ASIDE(Severity.WARNING),
         REPLICA_MISSING(Severity.WARNING),
         REPLICA_UNOPENED(Severity.WARNING),

@@ -178,6 +178,8 @@ final class DefaultActions {
                         WAIT,
                         run("repair", "--node", node),
                         inspect("Find the replica that differs, and rebuild that one.", "verify", shard));
+            case OUTCOMES_UNRECORDED ->
+                List.of(inspect("Free disk space, or make the file writable. The node tries again by itself."));
             case OUTCOME_DIFFERS ->
                 List.of(
                         inspect(

@@ -16,6 +16,7 @@ import io.quorate.statemachine.shard.lifecycle.ShardHost;
 import io.quorate.wal.log.Lsn;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletionException;
@@ -38,6 +39,7 @@ record DifferenceOperations(LocalNode node, Supplier<ShardHost> shards) {
                 OutcomeOps.REPLACE, request -> run(() -> replicas().replace(request.group(), request.givesUpOwn())));
         operations.serve(OutcomeOps.ACCEPT, request -> run(() -> replicas().accept(request.group(), request.epoch())));
         operations.status().report(this::findings);
+        operations.status().report(this::journalFindings);
     }
 
     private DifferingReplicas replicas() {
@@ -74,6 +76,24 @@ record DifferenceOperations(LocalNode node, Supplier<ShardHost> shards) {
                 .flatMap(host -> host.all().stream().flatMap(replica -> new DifferingReplicas(host)
                         .of(replica.descriptor().groupId()).map(found -> finding(replica, found)).stream()))
                 .toList();
+    }
+
+    private List<ClusterFinding> journalFindings() {
+        String self = node.identity().node().value();
+        List<ClusterFinding> findings = new ArrayList<>();
+        node.host().ifPresent(host -> host.all().forEach(replica -> {
+            String shard = replica.descriptor().shard().value();
+            new DifferingReplicas(host)
+                    .journalFailure(replica.descriptor().groupId())
+                    .ifPresent(why -> findings.add(new ClusterFinding(
+                            ClusterFinding.Code.OUTCOMES_UNRECORDED,
+                            self,
+                            shard,
+                            shard + " on " + self
+                                    + " does not record its outcomes, so a replay by another build may change them unnoticed: "
+                                    + why)));
+        }));
+        return findings;
     }
 
     private ClusterFinding finding(HostedShard replica, OutcomeDiffersException found) {

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,6 +49,9 @@ final class ComparedReplica {
 
     /** Runs the scans of an own state, which call the application. */
     final Executor ownScans;
+
+    /** Gives the part of a key's value that replicas must agree on. It is set before the first comparison. */
+    volatile BinaryOperator<Bytes> comparedValues = (key, value) -> value;
 
     private final ReplicaComparisons.Host host;
 

@@ -1,5 +1,6 @@
 package io.quorate.statemachine.shard.compare;
 
+import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
@@ -228,6 +229,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         if (!driver.state().isWitness()) {
             ComparedReplica replica =
                     new ComparedReplica(shard, driver.health(), driver.state().pins(), Optional.empty(), host, periods);
+            replica.comparedValues = Inspectable.comparedValues(driver.state().application());
             ComparedLog compared = new ComparedLog(host.self(), replica, group, mark(replica.group), logs);
             driver.state().listen(compared);
             replicas.put(replica.group, replica);

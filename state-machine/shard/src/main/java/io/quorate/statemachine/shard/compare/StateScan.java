@@ -106,8 +106,9 @@ final class StateScan {
                 keys.from(),
                 Optional.empty(),
                 (key, value) -> {
-                    sha.add(key, value);
-                    return keys.add(key, value);
+                    Bytes compared = replica.comparedValues.apply(key, value);
+                    sha.add(key, compared);
+                    return keys.add(key, compared);
                 },
                 pause);
         replica.requireConfirmed(lsn);

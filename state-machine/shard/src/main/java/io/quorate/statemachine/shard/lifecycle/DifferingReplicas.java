@@ -26,6 +26,13 @@ public final class DifferingReplicas {
                 .flatMap(replica -> stateOf(replica).outcomes().difference());
     }
 
+    /** Returns why this node's replica cannot record its outcomes, if it cannot. */
+    public Optional<String> journalFailure(UUID group) {
+        return host.served()
+                .find(group)
+                .flatMap(replica -> stateOf(replica).outcomes().journalFailure());
+    }
+
     /** Logs an entry without an effect, because only that reaches a halted replica's apply thread, and writes a checkpoint after it. */
     public CompletableFuture<Lsn> offerCheckpoint(UUID group, Duration timeout) throws IOException {
         ShardReplica leader = served(group).shard();

@@ -4,6 +4,7 @@ import io.quorate.statemachine.store.ChangeObserver;
 import io.quorate.wal.log.Bytes;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.BinaryOperator;
 
 /**
  * Sums up the changes of one entry. Only the last change of each key or timer counts, and the order of keys does not. Replicas of different releases
@@ -25,9 +26,19 @@ public final class EntryEffects implements ChangeObserver {
     private int keys;
     private long sum;
 
+    /** Stands for the changes up to the last {@link #keep}. */
+    private long kept;
+
+    private BinaryOperator<Bytes> comparedValues = (key, value) -> value;
+
+    /** Sets which part of a key's value counts. */
+    public void compareValuesBy(BinaryOperator<Bytes> ofApplication) {
+        comparedValues = ofApplication;
+    }
+
     @Override
     public void changed(Bytes key, Optional<Bytes> value) {
-        note(hash(ROW, key), value.isPresent() ? checksum(value.get()) : ABSENT);
+        note(hash(ROW, key), value.isPresent() ? checksum(comparedValues.apply(key, value.get())) : ABSENT);
     }
 
     @Override
@@ -44,9 +55,24 @@ public final class EntryEffects implements ChangeObserver {
         note(hash(TIMER, id), ABSENT);
     }
 
+    /** Ends one of several commands of an entry. Its changes count even if a later command overwrites them. */
+    public void keep() {
+        if (keys > 0) {
+            kept = mix(kept + sum);
+            undo();
+        }
+    }
+
     /** Returns the sum of the changes since the last call. */
     public long drain() {
-        long drained = sum;
+        long drained = kept + sum;
+        kept = 0;
+        undo();
+        return drained;
+    }
+
+    /** Forgets the changes since the last {@link #keep} or {@link #drain}. */
+    public void undo() {
         if (keys > 0) {
             if (table.length > 2 * FIRST_SLOTS && 16 * keys < table.length || keys == MAX_KEYS) {
                 table = new long[2 * FIRST_SLOTS];
@@ -56,7 +82,6 @@ public final class EntryEffects implements ChangeObserver {
         }
         keys = 0;
         sum = 0;
-        return drained;
     }
 
     private void note(long key, long value) {

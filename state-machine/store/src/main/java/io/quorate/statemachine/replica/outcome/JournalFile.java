@@ -14,6 +14,9 @@ public interface JournalFile {
     /** Returns false if the bytes could not be written. */
     boolean write(long offset, Bytes bytes);
 
+    /** Returns why the last {@link #write} has failed, if it has. */
+    Optional<String> writeFailure();
+
     void truncate(long length);
 
     /** Atomically replaces all before an offset with a header. Returns false if the file stays as it was. */

@@ -338,6 +338,11 @@ public final class OutcomeCheck {
         expected.clear();
     }
 
+    /** Returns why the journal cannot be written, if it cannot. */
+    public synchronized Optional<String> journalFailure() {
+        return journal.failure();
+    }
+
     /** Closes the journal's file until it is needed again. */
     public synchronized void release() {
         journal.release();

@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 
 /**
  * A file with the outcomes that a replica has acknowledged, or has found equal to acknowledged ones, in the order of their batches. It is not
- * synced: each record that survives is true, and one that is lost only leaves its entries unchecked. A failure of the file therefore stops
- * nothing. Not thread-safe; {@link OutcomeCheck} guards it.
+ * synced: each record that survives is true, and one that is lost only leaves its entries unchecked. A failure of the file is therefore
+ * reported, but stops nothing. Not thread-safe; {@link OutcomeCheck} guards it.
  *
  * <pre>
  * header  u32 "QOJ1", i64 the accepted epoch or -1, 8 x (i64 own origin, i64 other origin, i64 distance or -1), u32 CRC32C
@@ -145,13 +145,25 @@ final class OutcomeJournal {
         unwritten.forEach(outcome -> out.raw(encode(outcome)));
         if (file.orElseThrow().write(records == 0 ? 0 : offsetOf(records), out.view())) {
             records += unwritten.size();
+            unwritten.clear();
+        } else {
+            // The digests form a chain, so the newest one covers the others.
+            unwritten.subList(0, unwritten.size() - 1).clear();
         }
-        unwritten.clear();
+    }
+
+    /** Tries a failed write again, and returns why the file still lacks the newest record. */
+    Optional<String> failure() {
+        if (file.flatMap(JournalFile::writeFailure).isPresent()) {
+            release();
+        }
+        return file.flatMap(JournalFile::writeFailure).filter(any -> !unwritten.isEmpty());
     }
 
     /** Forgets the records from a batch on, because they are of another log or another chain. */
     void dropFrom(long index) {
         flush();
+        unwritten.clear();
         endAt(first(outcome -> outcome.index() >= index));
     }
 

@@ -25,6 +25,8 @@ public final class OutcomeFile implements JournalFile {
     private final Path path;
     private final Path copy;
     private Optional<RandomAccessFile> open = Optional.empty();
+    private String lastFailure = "";
+    private Optional<String> writeFailure = Optional.empty();
 
     public OutcomeFile(Path path) {
         this.path = path;
@@ -50,7 +52,17 @@ public final class OutcomeFile implements JournalFile {
 
     @Override
     public boolean write(long offset, Bytes bytes) {
-        return tryAt(offset, file -> file.write(bytes.toArray()));
+        boolean written = tryAt(offset, file -> file.write(bytes.toArray()));
+        if (!written && writeFailure.isEmpty()) {
+            log.warn("cannot write {}, so a replay would not be checked: {}", path, lastFailure);
+        }
+        writeFailure = written ? Optional.empty() : Optional.of("cannot write " + path + ": " + lastFailure);
+        return written;
+    }
+
+    @Override
+    public Optional<String> writeFailure() {
+        return writeFailure;
     }
 
     @Override
@@ -101,6 +113,7 @@ public final class OutcomeFile implements JournalFile {
             use.of(open.get());
             return true;
         } catch (IOException e) {
+            lastFailure = e.getMessage();
             log.debug("cannot use {} at byte {}, so some outcomes stay unchecked: {}", path, offset, e.toString());
             return false;
         }

@@ -292,7 +292,7 @@ public final class StateReader {
         StateStore open = enter();
         try (StateSnapshot snapshot = OwnStateStore.toCompare(open)) {
             checkWhole();
-            return StateDigest.of(snapshot);
+            return StateDigest.of(snapshot, Keyspace.USER, Inspectable.comparedValues(application));
         } finally {
             use.exit();
         }
