@@ -4,8 +4,8 @@
 #   write-data.sh NAME [BUILD]    BUILD is what release.sh takes; by default the commit NAME
 #
 # A NAME that ends in -base selects the features of releases 0.1 and 0.2, a46c7165 those of feature level 9, 70b7030e those of
-# level 10, 3566c99a the formats that release 0.5 added, be04a62b those of release 0.6, level-11 migrations and tables, and any
-# other the tables, archives, backups and standbys of release 0.7.
+# level 10, 3566c99a the formats that release 0.5 added, be04a62b those of release 0.6, level-11 migrations and tables, dd172a67
+# the tables, archives, backups and standbys of release 0.7, and any other the messages and the backfill of release 0.8.
 set -eu
 
 here=$(CDPATH='' cd -P "$(dirname "$0")" && pwd)
@@ -26,7 +26,8 @@ case $name in
     3566c99a) main=ProtectionData applications=Tally && set -- "$@" ProtectionData ;;
     level-11) main=LevelElevenData applications=Shelves && set -- "$@" LevelElevenData Shelves ;;
     be04a62b) main=ReleaseSixData applications=Tally && set -- "$@" ReleaseSixData ;;
-    *) main=ReleaseSevenData applications=Shelves && set -- "$@" ReleaseSevenData Shelves ;;
+    dd172a67) main=ReleaseSevenData applications=Shelves && set -- "$@" ReleaseSevenData Shelves ;;
+    *) main=ReleaseEightData applications='Purses Prices Shelves' && set -- "$@" ReleaseEightData Purses Prices Shelves ;;
 esac
 for class; do
     shift

@@ -65,6 +65,9 @@ class StoredDataTest {
     /** The data of release 0.7. */
     private static final Path RELEASE_SEVEN = Baselines.DIRECTORY.resolve("dd172a67/data.zip");
 
+    /** The data of release 0.8. */
+    private static final Path RELEASE_EIGHT = Baselines.DIRECTORY.resolve("491cf1a4/data.zip");
+
     /** The data of feature level 11, with tables. */
     private static final Path LEVEL_ELEVEN = Baselines.DIRECTORY.resolve("level-11/data.zip");
 
@@ -79,6 +82,7 @@ class StoredDataTest {
                                         PROTECTION,
                                         RELEASE_SIX,
                                         RELEASE_SEVEN,
+                                        RELEASE_EIGHT,
                                         LEVEL_ELEVEN)
                                 .contains(zip))
                 .toList();
@@ -123,6 +127,12 @@ class StoredDataTest {
     @Tag("integration")
     void tablesOfFeatureLevelElevenAreReadInFullAndTheirIndexBuildsFinish() throws IOException {
         runChecks(LEVEL_ELEVEN);
+    }
+
+    @Test
+    @Tag("integration")
+    void theMessagesOfRelease08ArriveOnceAndItsBackfillFinishesAtTheNewestLevel() throws IOException {
+        runChecks(RELEASE_EIGHT);
     }
 
     @Test
