@@ -23,7 +23,6 @@ jvmOptions: []
 
 # How long a pod may take to stop. Allow some seconds more than settings.drain, which is 10s by default.
 terminationGracePeriodSeconds: 30
-# An image of release 0.5 or earlier has only /ready.
 readinessPath: /serving
 
 # Kubernetes refuses to change the size or the class of a running StatefulSet.

@@ -14,80 +14,67 @@ import japicmp.model.JApiMethod;
 import japicmp.model.JApiParameter;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javassist.bytecode.AccessFlag;
 import javassist.bytecode.ClassFile;
 import javassist.bytecode.DuplicateMemberException;
 import javassist.bytecode.MethodInfo;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 
-/** Programs that were written for a release still compile and link. {@link ApiSignatures} wrote the baselines. */
+/** Programs that follow the manual of the last release still compile and link. {@link ApiSignatures} wrote the baseline. */
 class ApiCompatibilityTest {
-    private static final Path BASELINES = Path.of("src/test/api");
+    private static final Path BASELINE = Path.of("src/test/api/491cf1a4.jar");
     private static final String BYTES = "io.quorate.wal.log.Bytes";
     private static final String APPLICATION = "io.quorate.statemachine.app.Application";
-    private static final String SHIPPING_CONFIG = "io.quorate.statemachine.ship.ShippingConfig";
+    private static final String TABLE_CLIENT = "io.quorate.tables.TableClient";
+    private static final String QUERY_RESULT = "io.quorate.statemachine.host.QueryResult";
 
     @TempDir
     Path directory;
 
-    static List<Path> baselines() throws IOException {
-        try (Stream<Path> jars = Files.list(BASELINES)) {
-            return jars.sorted().toList();
-        }
-    }
-
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("baselines")
-    void theStableApiHasNoBreakSinceTheRelease(Path baseline) throws IOException {
-        assertThat(breaks(baseline, currentClasses(baseline)))
-                .as("changes that break programs written for %s; add or deprecate instead", baseline)
+    @Test
+    void theStableApiHasNoBreakSinceTheRelease() throws IOException {
+        assertThat(breaks(currentClasses()))
+                .as("changes that break programs written for the last release")
                 .isEmpty();
     }
 
-    @ParameterizedTest(name = "{0}")
-    @MethodSource("baselines")
-    void plantedBreaksAreFoundAndAnAdditionIsNotOne(Path baseline) throws IOException, DuplicateMemberException {
-        Map<String, ClassFile> classes = currentClasses(baseline);
+    @Test
+    void plantedBreaksAreFoundAndAnAdditionIsNotOne() throws IOException, DuplicateMemberException {
+        Map<String, ClassFile> classes = currentClasses();
         classes.get(BYTES).getMethods().removeIf(method -> method.getName().equals("utf8"));
         addMethod(classes.get(BYTES), "harmless", AccessFlag.PUBLIC | AccessFlag.NATIVE);
         addMethod(classes.get(APPLICATION), "mustImplement", AccessFlag.PUBLIC | AccessFlag.ABSTRACT);
-        // This type is internal, but the stable NodeConfig exposes it.
-        classes.remove(SHIPPING_CONFIG);
+        // The manual does not name this type, but a documented method returns it.
+        classes.remove(QUERY_RESULT);
 
-        assertThat(breaks(baseline, classes))
+        assertThat(breaks(classes))
                 .contains(
                         BYTES + ".utf8(java.lang.String): METHOD_REMOVED",
                         APPLICATION + ".mustImplement(): METHOD_ADDED_TO_INTERFACE",
-                        SHIPPING_CONFIG + ": CLASS_REMOVED")
+                        QUERY_RESULT + ": CLASS_REMOVED")
                 .noneMatch(finding -> finding.contains("harmless"));
     }
 
     @Test
-    void aNewBaselineStopsAtMembersThatAreMarkedInternal() throws IOException {
-        Map<String, ClassFile> classes = currentClasses(BASELINES.resolve("3566c99a.jar"));
+    void aNewBaselineHasOnlyWhatTheManualShowsAndWhatThatNeeds() throws IOException {
+        Map<String, ClassFile> classes = currentClasses();
+        ManualNames manual = ManualNames.of("TableClient.of(schema, router).call(request)");
 
-        assertThat(ApiSignatures.stableApi(classes, ApiMarks.read(Path.of(".."))))
+        assertThat(ApiSignatures.stableApi(classes, ApiMarks.read(Path.of("..")), manual))
                 .extracting(ClassFile::getName)
-                .contains(BYTES, SHIPPING_CONFIG)
-                .doesNotContain(
-                        "io.quorate.statemachine.shard.lifecycle.ShardHost",
-                        "io.quorate.statemachine.host.ShardShipping",
-                        "io.quorate.statemachine.cluster.status.MetadataCopy");
-        assertThat(classes.get("io.quorate.statemachine.host.HostedShard").getMethods())
+                .contains(TABLE_CLIENT, "io.quorate.tables.Request")
+                .doesNotContain("io.quorate.tables.Outbox", "io.quorate.statemachine.node.QuorateNode");
+        assertThat(classes.get(TABLE_CLIENT).getMethods())
                 .extracting(MethodInfo::getName)
-                .contains("shipping")
-                .doesNotContain("recentFailures");
+                .contains("call", "callAsync")
+                .doesNotContain("relay");
     }
 
     private static void addMethod(ClassFile type, String name, int flags) throws DuplicateMemberException {
@@ -97,9 +84,9 @@ class ApiCompatibilityTest {
     }
 
     /** Returns this build's version of each baseline class that still exists. */
-    private static Map<String, ClassFile> currentClasses(Path baseline) throws IOException {
+    private static Map<String, ClassFile> currentClasses() throws IOException {
         Map<String, ClassFile> classes = new TreeMap<>();
-        for (String name : ApiSignatures.classNames(baseline)) {
+        for (String name : ApiSignatures.classNames(BASELINE)) {
             try (InputStream in = ClassLoader.getSystemResourceAsStream(ApiSignatures.entryName(name))) {
                 if (in != null) {
                     classes.put(name, ApiSignatures.parse(in));
@@ -109,7 +96,7 @@ class ApiCompatibilityTest {
         return classes;
     }
 
-    private List<String> breaks(Path baseline, Map<String, ClassFile> classes) throws IOException {
+    private List<String> breaks(Map<String, ClassFile> classes) throws IOException {
         Path current = directory.resolve("current.jar");
         ApiSignatures.write(classes.values(), current);
         JarArchiveComparatorOptions options = new JarArchiveComparatorOptions();
@@ -117,12 +104,12 @@ class ApiCompatibilityTest {
         options.setNoAnnotations(true);
         // With one common class path, the old classes would find their supertypes in the new build.
         options.setClassPathMode(JarArchiveComparatorOptions.ClassPathMode.TWO_SEPARATE_CLASSPATHS);
-        options.setOldClassPath(List.of(baseline.toString()));
+        options.setOldClassPath(List.of(BASELINE.toString()));
         options.setNewClassPath(List.of(current.toString()));
         List<String> breaks = new ArrayList<>();
         new JarArchiveComparator(options)
                 .compare(
-                        new JApiCmpArchive(baseline.toFile(), "released"),
+                        new JApiCmpArchive(BASELINE.toFile(), "released"),
                         new JApiCmpArchive(current.toFile(), "current"))
                 .forEach(type -> collect(type, breaks));
         return breaks;
@@ -154,7 +141,15 @@ class ApiCompatibilityTest {
         element.getCompatibilityChanges().stream()
                 .filter(change -> !change.isBinaryCompatible() || !change.isSourceCompatible())
                 .filter(change -> !isDefaultMethod(element, change.getType()))
+                .filter(change -> !wasNotExtendable(element, change.getType()))
                 .forEach(change -> breaks.add(name + ": " + change.getType()));
+    }
+
+    /** japicmp takes a class for extendable if the baseline has none of its constructors. */
+    private static boolean wasNotExtendable(JApiCompatibility element, JApiCompatibilityChangeType change) {
+        return change == JApiCompatibilityChangeType.CLASS_NOW_NOT_EXTENDABLE
+                && element instanceof JApiClass type
+                && type.getOldClass().orElseThrow().getDeclaredConstructors().length == 0;
     }
 
     /** japicmp reports a new default method as abstract if it overrides new ones, as it must where two parents both have a default. */

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,12 +28,13 @@ import java.util.zip.ZipOutputStream;
 import javassist.bytecode.AccessFlag;
 import javassist.bytecode.AttributeInfo;
 import javassist.bytecode.ClassFile;
+import javassist.bytecode.FieldInfo;
 import javassist.bytecode.MethodInfo;
 import javassist.bytecode.SignatureAttribute;
 
 /**
- * Writes and reads the API baseline: a jar with the signatures of the stable types and of every type that these signatures reach. It
- * stops at members that are marked internal. The jar has no method bodies and no private members.
+ * Writes and reads the API baseline: a jar with the signatures of the stable types that the manual shows, and of every type that their
+ * documented members take or return. The jar has no method bodies, and no members that are private, deprecated or marked internal.
  */
 final class ApiSignatures {
     private static final Pattern OWN_TYPE = Pattern.compile("L(io/quorate/[\\w/$]+)");
@@ -44,7 +46,7 @@ final class ApiSignatures {
     /** Takes the root of a compiled release tree and the jar to write. */
     public static void main(String[] args) throws IOException {
         Path root = Path.of(args[0]);
-        write(stableApi(compiledClasses(root), ApiMarks.read(root)), Path.of(args[1]));
+        write(stableApi(compiledClasses(root), ApiMarks.read(root), ManualNames.read(root)), Path.of(args[1]));
     }
 
     private static Map<String, ClassFile> compiledClasses(Path root) throws IOException {
@@ -61,26 +63,75 @@ final class ApiSignatures {
         return classes;
     }
 
-    static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ApiMarks marks) {
+    static Collection<ClassFile> stableApi(Map<String, ClassFile> classes, ApiMarks marks, ManualNames manual) {
         Deque<ClassFile> pending = new ArrayDeque<>();
         classes.values().stream()
-                .filter(type -> isExported(type) && isStable(type.getName(), marks))
+                .filter(type -> isExported(type) && isStable(type.getName(), marks) && isShown(type, manual))
                 .forEach(pending::add);
         Map<String, ClassFile> api = new TreeMap<>();
         while (!pending.isEmpty()) {
             ClassFile type = pending.remove();
             if (api.putIfAbsent(type.getName(), type) == null) {
+                Predicate<MethodInfo> promised = promisedMethods(type, marks, manual);
                 strip(type);
-                Set<String> unreached = removeInternalMembers(type, marks);
+                // An abstract method stays, because it would otherwise count as a new one that users must implement.
+                type.getMethods().removeIf(method -> !promised.test(method) && !isAbstract(method));
+                removeUnusedInterfaces(type, classes, manual);
                 Stream.concat(
-                                typesInSignatures(type).filter(name -> !unreached.contains(name)),
-                                nestedTypes(type, classes))
+                                typesInSignatures(type, promised),
+                                nestedTypes(type, classes).filter(name -> isShown(classes.get(name), manual)))
                         .filter(classes::containsKey)
                         .map(classes::get)
                         .forEach(pending::add);
             }
         }
         return api.values();
+    }
+
+    private static boolean isShown(ClassFile type, ManualNames manual) {
+        return manual.types().contains(simpleName(type));
+    }
+
+    private static String simpleName(ClassFile type) {
+        return type.getName().replaceFirst(".*[.$]", "");
+    }
+
+    private static boolean isAbstract(MethodInfo method) {
+        return (method.getAccessFlags() & AccessFlag.ABSTRACT) != 0;
+    }
+
+    /** Besides what the manual names, users need a type's factories, a record's components, and the asynchronous form of a method. */
+    private static Predicate<MethodInfo> promisedMethods(ClassFile type, ApiMarks marks, ManualNames manual) {
+        Set<String> components = type.getFields().stream()
+                .filter(field -> type.getSuperclass().equals(Record.class.getName()))
+                .map(FieldInfo::getName)
+                .collect(Collectors.toSet());
+        String returnsItself = ")L" + type.getName().replace('.', '/') + ";";
+        return method -> {
+            if (marks.isInternal(type.getName(), method.getName()) || method.getAttribute("Deprecated") != null) {
+                return false;
+            }
+            if (method.isConstructor()) {
+                return manual.constructed().contains(simpleName(type));
+            }
+            String name = method.getName();
+            boolean factory = ((method.getAccessFlags() & AccessFlag.STATIC) != 0 || name.startsWith("with"))
+                    && method.getDescriptor().endsWith(returnsItself);
+            return factory || components.contains(name) || manual.members().contains(name.replaceFirst("Async$", ""));
+        };
+    }
+
+    /** Removes the interfaces through which only Quorate calls a class. */
+    private static void removeUnusedInterfaces(ClassFile type, Map<String, ClassFile> classes, ManualNames manual) {
+        if (!type.isInterface()) {
+            type.setInterfaces(Stream.of(type.getInterfaces())
+                    .filter(name -> !classes.containsKey(name)
+                            || type.getName().startsWith(name + "$")
+                            || isShown(classes.get(name), manual)
+                            || classes.get(name).getMethods().stream()
+                                    .anyMatch(method -> manual.members().contains(method.getName())))
+                    .toArray(String[]::new));
+        }
     }
 
     /** A nested type is not found here, but through the type that encloses it. */
@@ -110,20 +161,7 @@ final class ApiSignatures {
         type.compact();
     }
 
-    /**
-     * Returns the types that the internal members name, as the constructors of a record do too. An abstract member stays, because it
-     * would otherwise count as a new method that users must implement.
-     */
-    private static Set<String> removeInternalMembers(ClassFile type, ApiMarks marks) {
-        List<MethodInfo> internal = type.getMethods().stream()
-                .filter(method -> marks.isInternal(type.getName(), method.getName()))
-                .toList();
-        type.getMethods()
-                .removeIf(method -> internal.contains(method) && (method.getAccessFlags() & AccessFlag.ABSTRACT) == 0);
-        return internal.stream().flatMap(ApiSignatures::typesInSignature).collect(Collectors.toSet());
-    }
-
-    private static Stream<String> typesInSignatures(ClassFile type) {
+    private static Stream<String> typesInSignatures(ClassFile type, Predicate<MethodInfo> promised) {
         List<String> names = new ArrayList<>(Arrays.asList(type.getInterfaces()));
         names.add(type.getSuperclass());
         StringBuilder signatures = new StringBuilder(generic(type.getAttribute(SignatureAttribute.tag)));
@@ -131,7 +169,8 @@ final class ApiSignatures {
                 .append(field.getDescriptor())
                 .append(generic(field.getAttribute(SignatureAttribute.tag))));
         ownTypes(signatures).forEach(names::add);
-        return Stream.concat(names.stream(), type.getMethods().stream().flatMap(ApiSignatures::typesInSignature));
+        return Stream.concat(
+                names.stream(), type.getMethods().stream().filter(promised).flatMap(ApiSignatures::typesInSignature));
     }
 
     private static Stream<String> typesInSignature(MethodInfo method) {

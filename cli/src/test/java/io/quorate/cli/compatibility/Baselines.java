@@ -14,6 +14,9 @@ import java.util.stream.Stream;
 final class Baselines {
     static final Path DIRECTORY = Path.of("..", "cli", "src", "test", "compatibility");
 
+    /** The commit of the last release, 0.8. Only its interface and its nodes are guarded; the data of every release is. */
+    static final String RELEASE = "491cf1a4";
+
     private Baselines() {}
 
     /** Returns the file of this name from each directory that has one; there is at least one. */
@@ -42,15 +45,14 @@ final class Baselines {
         }
     }
 
-    /** Fails if the snapshot lacks anything that a file of this name promises. */
+    /** Fails if the snapshot lacks anything that the release's file of this name promises. */
     static void assertNoBreak(String name, Snapshot current) throws IOException {
-        for (Path file : named(name)) {
-            List<String> breaks = current.breaksSince(Files.readAllLines(file));
-            assertThat(breaks)
-                    .withFailMessage(
-                            "Scripts that rely on %s would break. Keep the old form beside the new one:%n  %s",
-                            file, String.join(System.lineSeparator() + "  ", breaks))
-                    .isEmpty();
-        }
+        Path file = DIRECTORY.resolve(RELEASE).resolve(name);
+        List<String> breaks = current.breaksSince(Files.readAllLines(file));
+        assertThat(breaks)
+                .withFailMessage(
+                        "Scripts that rely on %s would break. Keep the old form beside the new one:%n  %s",
+                        file, String.join(System.lineSeparator() + "  ", breaks))
+                .isEmpty();
     }
 }

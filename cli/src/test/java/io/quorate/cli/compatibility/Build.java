@@ -25,8 +25,8 @@ import javax.tools.ToolProvider;
 record Build(String name, String classPath) {
     static final String MAIN = "io.quorate.cli.command.Main";
 
-    /** With a dot and a commit appended, names a source tree in which that release has been built. */
-    private static final String PROPERTY = "quorate.release";
+    /** Names a source tree in which the last release has been built. */
+    private static final String PROPERTY = "quorate.release.tree";
 
     /** The classes of each other build, by its class path. Starting a JVM for each command would double the tests' time. */
     private static final Map<String, ClassLoader> LOADERS = new ConcurrentHashMap<>();
@@ -35,23 +35,30 @@ record Build(String name, String classPath) {
         return new Build("current", System.getProperty("java.class.path"));
     }
 
-    /** Returns the build that the system property names, or else builds the commit; either has this module's test classes, too. */
-    static Build release(String commit, Path directory) throws IOException, InterruptedException {
+    /** Returns the build that the system property names, or else builds the last release; either has this module's test classes, too. */
+    static Build release(Path directory) throws IOException, InterruptedException {
         String script = Baselines.DIRECTORY.resolve("release.sh").toString();
-        String property = PROPERTY + "." + commit;
+        String commit = Baselines.RELEASE;
         CommandReply built;
         // The test JVMs run side by side, and two builds in one directory would damage each other.
         try (FileChannel lock = FileChannel.open(
                 Path.of("target", commit + ".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             lock.lock();
-            built = finish(List.of("sh", script, System.getProperty(property, commit)), directory);
+            built = finish(List.of("sh", script, System.getProperty(PROPERTY, commit)), directory);
         }
         assertThat(built.status())
                 .withFailMessage(
-                        "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, property, built.err())
+                        "There is no build of %s; -D%s=DIRECTORY names one.%n%s", commit, PROPERTY, built.err())
                 .isZero();
         Path testClasses = Path.of("target", "test-classes").toAbsolutePath();
         return new Build("release", built.out().strip() + File.pathSeparator + testClasses);
+    }
+
+    /** Returns the source tree of a release, whose class path begins with its jar in {@code bench/target}. */
+    Path tree() {
+        return Path.of(classPath.split(File.pathSeparator)[0])
+                .resolve("../../..")
+                .normalize();
     }
 
     /** Returns this build with one more feature level, which adds nothing. It stands for the release that adds a level. */

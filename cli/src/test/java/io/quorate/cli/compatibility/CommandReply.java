@@ -31,8 +31,7 @@ record CommandReply(int status, String out, String err) {
 
     /** Runs a command for a caller with another class loader, and returns the status, the output and the errors. */
     static String[] parts(String line, Path directory) {
-        // Release 0.1 can build only the whole tree of commands.
-        CommandReply reply = run(Main.commandLine(), arguments(line, directory));
+        CommandReply reply = of(line, directory);
         return new String[] {Integer.toString(reply.status()), reply.out(), reply.err()};
     }
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compares what this build offers to scripts with the snapshots of earlier builds: additions pass, removals fail. */
+/** Compares what this build offers to scripts with the snapshots of the last release: additions pass, removals fail. */
 class InterfaceTest {
     @TempDir
     private Path directory;

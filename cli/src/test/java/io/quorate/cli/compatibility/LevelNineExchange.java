@@ -10,10 +10,8 @@ import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as a release compiled it. */
+/** The steps of {@link ReleaseUpgradeTest} that need feature level 9. They use the application {@code AccountBook}, as the release compiled it. */
 final class LevelNineExchange {
-    static final String CONFIGURATION = "applications: [tally.jar]";
-
     private static final String SHARD = "ledger";
 
     private final String servers;
@@ -21,11 +19,12 @@ final class LevelNineExchange {
     private String previous = "start";
     private JsonNode previousAnswer;
 
-    /** Copies the applications' jar from a release's data into the directory of the nodes' configuration files. */
-    LevelNineExchange(String servers, Path directory, String commit) throws IOException {
+    /** Copies the applications' jar from the release's data into the directory of the nodes' configuration files. */
+    LevelNineExchange(String servers, Path directory) throws IOException {
         this.servers = servers;
         this.directory = directory;
-        try (FileSystem fixture = FileSystems.newFileSystem(Baselines.DIRECTORY.resolve(commit + "/data.zip"))) {
+        try (FileSystem fixture =
+                FileSystems.newFileSystem(Baselines.DIRECTORY.resolve(Baselines.RELEASE + "/data.zip"))) {
             Files.copy(fixture.getPath("tally.jar"), directory.resolve("tally.jar"));
         }
     }

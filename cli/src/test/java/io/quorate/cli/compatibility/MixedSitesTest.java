@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster of release 0.5 and one of this build fence each other. No slot connects them by then, so only their lineage can. */
+/** A cluster of the last release and one of this build fence each other. No slot connects them by then, so only their lineage can. */
 @Tag("release")
 class MixedSitesTest {
     private final List<Site> sites = new ArrayList<>();
@@ -127,8 +127,8 @@ class MixedSitesTest {
     }
 
     @Test
-    void aPromotionInRelease05FencesAShardAndTheHalvesOfThisBuild() throws IOException, InterruptedException {
-        Site release = new Site(Build.release("3566c99a", directory));
+    void aPromotionInTheLastReleaseFencesAShardAndTheHalvesOfThisBuild() throws IOException, InterruptedException {
+        Site release = new Site(Build.release(directory));
         Site current = new Site(release.build, Build.current());
 
         promoteUnnoticed(current, release);
@@ -141,14 +141,16 @@ class MixedSitesTest {
     }
 
     @Test
-    void aPromotionInThisBuildFencesRelease05ButYieldsToItsSplit() throws IOException, InterruptedException {
-        Site release = new Site(Build.release("3566c99a", directory));
+    void aPromotionInThisBuildFencesAShardAndTheHalvesOfTheLastRelease() throws IOException, InterruptedException {
+        Site release = new Site(Build.release(directory));
         Site current = new Site(release.build, Build.current());
 
         promoteUnnoticed(release, current);
 
-        release.awaitFence("whole");
-        current.awaitFence("halved");
+        for (String shard : List.of("whole", "halved-a", "halved-b")) {
+            release.awaitFence(shard);
+        }
         current.run("kv put whole key new");
+        current.run("kv put halved key new");
     }
 }

@@ -4,7 +4,6 @@ import static io.quorate.cli.compatibility.Recorder.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.process.FreePorts;
 import io.quorate.statemachine.client.QuorateClient;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -34,8 +33,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Replaces three node processes of a release by this build, one at a time, while a client of each build writes. After a failure the
- * temporary directory stays, with the output of every process.
+ * Replaces three node processes of the last release by this build, one at a time, goes back, and upgrades again. A client of each build
+ * writes meanwhile, and a bank moves money between its shards. After a failure the temporary directory stays, with the output of
+ * every process.
  */
 @Tag("release")
 class ReleaseUpgradeTest {
@@ -49,20 +49,11 @@ class ReleaseUpgradeTest {
             ports.stream().map(port -> "127.0.0.1:" + port).collect(Collectors.joining(","));
     private final Map<String, Process> processes = new HashMap<>();
     private final Build current = Build.current();
-    private final List<String> ledShards = new ArrayList<>(List.of("meta", "orders", "events"));
+    private final List<String> ledShards = new ArrayList<>(List.of("meta", "orders", "events", "paxos"));
     private Build release;
-    /** Whether the release has Paxos, gossip and the health monitor. */
-    private boolean allEngines;
-
-    /** Present if the release has feature level 9. */
-    private Optional<LevelNineExchange> levelNine = Optional.empty();
-
-    /** Present if the release has tables. */
-    private Optional<TableExchange> tables = Optional.empty();
-
-    /** Whether the release is 0.4 or later. Such a release names itself, and the cluster can go back to it. */
-    private boolean goesBack;
-
+    private LevelNineExchange levelNine;
+    private TableExchange tables;
+    private BankExchange bank;
     private int engineExchanges;
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -74,47 +65,22 @@ class ReleaseUpgradeTest {
     }
 
     @Test
-    void anUpgradeFromRelease01LosesNoAcknowledgedWrite() throws Exception {
-        upgradeUnderLoad("ab0d2d4e");
+    void anUpgradeAndTheWayBackLoseNoAcknowledgedWriteAndNoMessage() throws Exception {
+        release = Build.release(directory);
+        levelNine = new LevelNineExchange(servers, directory);
+        tables = new TableExchange(servers, directory);
+        bank = new BankExchange(servers, directory, release);
+
+        upgradeUnderLoad();
+
+        assertRaftShards();
+        assertPaxosAndGossipShards();
+        assertManyShards();
+        tables.exchange(current, release);
+        bank.assertEachMessageArrivedOnce();
     }
 
-    @Test
-    void anUpgradeFromRelease02LosesNoAcknowledgedWriteOnAnyEngine() throws Exception {
-        upgradeAllEngines("16f9d549");
-    }
-
-    @Test
-    void anUpgradeFromRelease03AlsoKeepsOwnStatesTimersAndIdempotencyKeys() throws Exception {
-        levelNine = Optional.of(new LevelNineExchange(servers, directory, "a46c7165"));
-        upgradeAllEngines("a46c7165");
-    }
-
-    @Test
-    void anUpgradeFromRelease04CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
-        upgradeAndGoBack("70b7030e");
-    }
-
-    @Test
-    void anUpgradeFromRelease05CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
-        upgradeAndGoBack("3566c99a");
-    }
-
-    @Test
-    void anUpgradeFromRelease06CanGoBackWithTheShardsCreatedMeanwhile() throws Exception {
-        upgradeAndGoBack("be04a62b");
-    }
-
-    @Test
-    void anUpgradeFromRelease07CanGoBackWithItsTables() throws Exception {
-        tables = Optional.of(new TableExchange(servers, directory));
-        upgradeAndGoBack("dd172a67");
-        tables.get().exchange(current, release);
-    }
-
-    private void upgradeAndGoBack(String commit) throws Exception {
-        levelNine = Optional.of(new LevelNineExchange(servers, directory, tables.isPresent() ? commit : "a46c7165"));
-        goesBack = true;
-        upgradeAllEngines(commit);
+    private void assertManyShards() {
         try (QuorateClient client = QuorateClient.of(servers.split(","))) {
             for (int i = 0; i < MANY_SHARDS; i++) {
                 KvClient shard = KvClient.of(client.shard(new ShardId("many-" + i)));
@@ -124,9 +90,7 @@ class ReleaseUpgradeTest {
         }
     }
 
-    private void upgradeAllEngines(String commit) throws Exception {
-        allEngines = true;
-        upgradeUnderLoad(commit);
+    private void assertPaxosAndGossipShards() throws Exception {
         for (String node : NODES) {
             run(current, "leader transfer paxos " + node);
             JsonNode keys = run(current, "kv scan paxos --limit 1000000");
@@ -147,43 +111,43 @@ class ReleaseUpgradeTest {
         }
     }
 
-    private void upgradeUnderLoad(String commit) throws Exception {
-        release = Build.release(commit, directory);
+    private void upgradeUnderLoad() throws Exception {
         startCluster();
         startClient(release);
         startClient(current);
+        processes.put("teller", bank.startTeller());
         awaitProgress();
         run(release, "snapshot take orders");
 
         upgrade("n1");
         lead("n1");
         exchangeData(release, current, "new-leader");
-        assertHealthOfOldNodes();
-        if (levelNine.isPresent() && !goesBack) {
-            assertBundleNamesOldNodes();
-        }
+        bank.exchange(release, current, "n1", "n3");
+        assertHealthOfAllNodes();
         upgrade("n2");
-        if (goesBack) {
-            writeToManyShards("mixed");
-            CheckpointExchange checkpoints = new CheckpointExchange(List.of(servers.split(",")), directory);
-            checkpoints.transfer(1, 3);
-            checkpoints.transfer(3, 1);
-        }
+        writeToManyShards("mixed");
+        CheckpointExchange checkpoints = new CheckpointExchange(List.of(servers.split(",")), directory);
+        checkpoints.transfer(1, 3);
+        checkpoints.transfer(3, 1);
         lead("n3");
         exchangeData(current, release, "old-leader");
+        bank.exchange(current, release, "n3", "n1");
         upgrade("n3");
-        if (goesBack) {
-            goBackAndForth();
-        }
+        goBackAndForth();
         for (String shard : ledShards) {
             run(current, "shards upgrade " + shard);
         }
+        bank.upgrade(current);
         awaitProgress();
 
         stopClient(release);
         stopClient(current);
+        bank.stopTeller();
         awaitHealthy(current);
         awaitHealthy(release);
+    }
+
+    private void assertRaftShards() throws Exception {
         assertEveryAcknowledgedWrite(run(release, "log tail events --slot reader"), "entry");
         for (String node : NODES) { // the leader answers, so each replica is read in turn
             run(current, "leader transfer events " + node);
@@ -201,11 +165,8 @@ class ReleaseUpgradeTest {
                     dataDirectory: %1$s
                     memory: 32MiB
                     preset: many-shards
-                    %3$s
-                    """.formatted(
-                            node,
-                            ports.get(NODES.indexOf(node)),
-                            levelNine.isPresent() ? LevelNineExchange.CONFIGURATION : ""));
+                    applications: [tally.jar, bank.jar]
+                    """.formatted(node, ports.get(NODES.indexOf(node))));
             startNode(release, node);
         }
         for (String node : NODES) {
@@ -215,20 +176,12 @@ class ReleaseUpgradeTest {
         run(release, "shards create orders");
         run(release, "shards create events --application log");
         run(release, "slots create events reader");
-        if (allEngines) {
-            run(release, "shards create paxos --consensus paxos --coding 2");
-            run(release, "shards create gossip --consensus gossip");
-            ledShards.add("paxos");
-        }
-        if (levelNine.isPresent()) {
-            ledShards.add(levelNine.get().createShard(release));
-        }
-        if (tables.isPresent()) {
-            ledShards.addAll(tables.get().createShards(release));
-        }
-        if (goesBack) {
-            createManyShards();
-        }
+        run(release, "shards create paxos --consensus paxos --coding 2");
+        run(release, "shards create gossip --consensus gossip");
+        ledShards.add(levelNine.createShard(release));
+        ledShards.addAll(tables.createShards(release));
+        bank.createShards();
+        createManyShards();
     }
 
     /** With this many, elections take turns and stores start asleep. */
@@ -268,7 +221,7 @@ class ReleaseUpgradeTest {
     }
 
     private void startClient(Build build) throws IOException {
-        start(build, client(build), SteadyClient.class.getName(), build.name(), servers, String.valueOf(allEngines));
+        start(build, client(build), SteadyClient.class.getName(), build.name(), servers);
     }
 
     private void start(Build build, String name, String mainClass, String... args) throws IOException {
@@ -282,9 +235,8 @@ class ReleaseUpgradeTest {
         });
     }
 
-    /** The nodes claim one more feature level meanwhile, so this fails if a shard takes it before the cluster does. */
+    /** Fails if a shard takes the new feature level before the cluster does. */
     private void goBackAndForth() throws Exception {
-        restartAll(Build.withNextLevel(directory));
         List<String> engines = List.of("raft", "paxos", "gossip");
         for (String engine : engines) {
             run(current, "shards create meanwhile-" + engine + " --consensus " + engine);
@@ -292,9 +244,9 @@ class ReleaseUpgradeTest {
         }
         run(current, "snapshot take meanwhile-raft");
         run(current, "shards upgrade orders");
-        if (tables.isPresent()) {
-            tables.get().exchange(current, current);
-        }
+        bank.upgrade(current);
+        bank.exchange(current, current, "n1", "n2");
+        tables.exchange(current, current);
         JsonNode possible = run(current, "shards upgrade meta --dry-run");
         assertThat(possible.at("/wanted/featureLevel").asInt())
                 .isGreaterThan(possible.at("/before/featureLevel").asInt());
@@ -309,9 +261,8 @@ class ReleaseUpgradeTest {
                     .isEqualTo(engine);
             run(release, "kv put meanwhile-" + engine + " back 1 --concern all");
         }
-        if (tables.isPresent()) {
-            tables.get().exchange(release, release);
-        }
+        tables.exchange(release, release);
+        bank.exchange(release, release, "n2", "n3");
         restartAll(current);
     }
 
@@ -338,9 +289,6 @@ class ReleaseUpgradeTest {
     }
 
     private void lead(String node) throws Exception {
-        // A released leader that has missed an acknowledgement cannot hand an idle shard over until it has another
-        // entry.
-        run(release, "shards create before-" + node + " --replicas 1");
         for (String shard : ledShards) {
             eventually().untilAsserted(() -> run(current, "leader transfer " + shard + " " + node));
         }
@@ -362,15 +310,9 @@ class ReleaseUpgradeTest {
         eventually().untilAsserted(() -> assertThat(
                         run(reader, "nodes list").path("nodes").findValuesAsText("answers"))
                 .containsExactly("true", "true", "true"));
-        if (allEngines) {
-            exchangeOnPaxosAndGossip(writer, reader, shard);
-        }
-        if (levelNine.isPresent()) {
-            levelNine.get().exchange(writer, reader, shard);
-        }
-        if (tables.isPresent()) {
-            tables.get().exchange(writer, reader);
-        }
+        exchangeOnPaxosAndGossip(writer, reader, shard);
+        levelNine.exchange(writer, reader, shard);
+        tables.exchange(writer, reader);
     }
 
     /** Concern {@code all} fails unless the replicas of both builds take a coded entry, and a gossip write of each node. */
@@ -384,22 +326,14 @@ class ReleaseUpgradeTest {
                 .isEqualTo(engineExchanges * NODES.size());
     }
 
-    private void assertHealthOfOldNodes() {
-        String old = allEngines ? "NONE" : "NO_MONITOR";
+    private void assertHealthOfAllNodes() {
         eventually().untilAsserted(() -> assertThat(
                         run(current, "status").at("/health/nodes").findValuesAsText("cause"))
-                .containsExactly("NONE", old, old));
+                .containsExactly("NONE", "NONE", "NONE"));
         eventually().untilAsserted(() -> assertThat(run(current, "status").path("nodes"))
                 .filteredOn(node -> node.has("release"))
                 .extracting(node -> node.path("node").asText())
-                .containsExactlyInAnyOrderElementsOf(goesBack ? NODES : List.of("n1")));
-    }
-
-    private void assertBundleNamesOldNodes() {
-        CommandReply bundle = CommandReply.of("debug bundle --save @/bundle.zip --server " + servers, directory);
-        assertThat(bundle.status()).as("%s", bundle).isEqualTo(ExitCode.PARTLY.status());
-        assertThat(bundle.json().path("nodes")).hasSameSizeAs(NODES);
-        assertThat(bundle.json().findValuesAsText("reason")).containsExactly("older_release", "older_release");
+                .containsExactlyInAnyOrderElementsOf(NODES));
     }
 
     private void awaitHealthy(Build build) {
@@ -407,6 +341,7 @@ class ReleaseUpgradeTest {
     }
 
     private void awaitProgress() throws IOException {
+        bank.awaitProgress();
         for (Build build : List.of(release, current)) {
             int goal = acknowledged(build).size() + ROUNDS_PER_STAGE;
             eventually().alias("progress of " + client(build)).until(() -> {

@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The load of {@link ReleaseUpgradeTest}, as a program that runs on the client library of either build. Each round appends
- * {@code NAME-ROUND} to the shard events, puts it as a key into the shard orders, reads it back, and prints it. The first failure ends
+ * {@code NAME-ROUND} to the shard events, puts it as a key into three shards, reads it back, and prints it. The first failure ends
  * the program with an error, since the client has to retry through every restart; the end of its standard input ends it normally.
  */
 final class SteadyClient {
@@ -28,7 +28,7 @@ final class SteadyClient {
 
     private SteadyClient() {}
 
-    /** Takes a name, the addresses of the nodes, and whether to put each key into the shards paxos and gossip, too. */
+    /** Takes a name and the addresses of the nodes. */
     public static void main(String[] args) throws InterruptedException {
         CountDownLatch stop = new CountDownLatch(1);
         CompletableFuture.runAsync(SteadyClient::awaitEndOfInput).thenRun(stop::countDown);
@@ -45,10 +45,8 @@ final class SteadyClient {
                 if (!(outcome instanceof AppendOutcome.Committed) || !read.equals(Optional.of(text))) {
                     throw new IllegalStateException(text.utf8() + ": append " + outcome + ", read " + read);
                 }
-                if (Boolean.parseBoolean(args[2])) {
-                    KvClient.of(client.shard(new ShardId("paxos"))).put(text, text);
-                    putUntilAcknowledged(KvClient.of(client.shard(new ShardId("gossip"))), text);
-                }
+                KvClient.of(client.shard(new ShardId("paxos"))).put(text, text);
+                putUntilAcknowledged(KvClient.of(client.shard(new ShardId("gossip"))), text);
                 System.out.println(text.utf8());
             }
         }

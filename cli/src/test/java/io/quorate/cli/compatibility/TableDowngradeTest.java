@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Takes a cluster back to a release after this build has flushed and compacted its tables. The cluster has one node, so that no other
+ * Takes a cluster back to the last release after this build has flushed and compacted its tables. The cluster has one node, so that no other
  * replica can make up for a table that the release cannot read.
  */
 @Tag("release")
@@ -57,22 +57,8 @@ class TableDowngradeTest {
     }
 
     @Test
-    void release05ServesTheTablesOfThisBuild() throws Exception {
-        goBackTo("3566c99a");
-    }
-
-    @Test
-    void release06ServesTheTablesOfThisBuild() throws Exception {
-        goBackTo("be04a62b");
-    }
-
-    @Test
-    void release07ServesTheTablesOfThisBuild() throws Exception {
-        goBackTo("dd172a67");
-    }
-
-    private void goBackTo(String commit) throws Exception {
-        Build release = Build.release(commit, directory);
+    void theLastReleaseServesTheTablesOfThisBuild() throws Exception {
+        Build release = Build.release(directory);
         start(release);
         run("init --voters 1");
         for (String engine : ENGINES) {

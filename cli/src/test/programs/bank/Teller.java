@@ -1,0 +1,32 @@
+package com.example.bank;
+
+import io.quorate.statemachine.client.ClientConfig;
+import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.route.Router;
+import io.quorate.tables.TableClient;
+import java.time.Duration;
+import java.util.Scanner;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Moves money between the accounts ann and zoe of examples/bank until its standard input ends, and takes the nodes' addresses. After each
+ * round it prints what zoe has gained, once all messages have arrived. The first failure ends it with an error.
+ */
+public final class Teller {
+    public static void main(String[] args) throws Exception {
+        CompletableFuture<Void> stop = CompletableFuture.runAsync(() -> new Scanner(System.in).hasNext());
+        try (QuorateClient client = QuorateClient.create(ClientConfig.of(args[0].split(",")).withTimeout(Duration.ofMinutes(2)))) {
+            TableClient bank = TableClient.of(Bank.SCHEMA, Router.open(client, "bank"));
+            long gained = 0;
+            for (int round = 0; !stop.isDone(); round++) {
+                // The amounts vary, so that a repeated message does not hide a lost one.
+                bank.call(new Bank.Transfer("ann", "zoe", 1 + round % 97));
+                bank.call(new Bank.Transfer("zoe", "ann", 1 + round % 89));
+                bank.call(new Bank.Transfer("ann", "unknown", 1 + round % 83)); // The other shard pays it back.
+                gained += round % 97 - round % 89;
+                System.out.println(gained);
+                Thread.sleep(50);
+            }
+        }
+    }
+}
