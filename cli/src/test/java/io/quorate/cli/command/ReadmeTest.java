@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -58,7 +59,7 @@ class ReadmeTest {
     @Test
     void theEmbeddedHostIsCompiledAndRunAsItStands() throws Exception {
         String address = "127.0.0.1:" + FreePorts.pick(1).get(0);
-        String program = README.blocks("## Embed a shard", "java")
+        String program = README.blocks("## Write a service", "java")
                 .get(0)
                 .replace("127.0.0.1:7011", address)
                 .replace("data/e1", directory.resolve("e1").toString());
@@ -90,6 +91,28 @@ class ReadmeTest {
     }
 
     @Test
+    @Tag("release")
+    void aNodeLoadsTheServiceAndAnswersCurl() throws Exception {
+        Files.writeString(directory.resolve("Tally.java"), README.blocks("java").get(0));
+        String block = README.blocks("## Write a service", "sh").get(1);
+        String script = """
+                cd '%s'
+                export CLASSPATH='%s' QUORATE_SERVER=127.0.0.1:7001 PATH="$PWD:%s/bin:$PATH"
+                printf '#!/bin/sh\\nexec java -XX:TieredStopAtLevel=1 %s "$@"' > quorate && chmod +x quorate
+                trap 'kill $(jobs -p); wait' EXIT
+                javac -proc:none -d target/classes Tally.java
+                """.formatted(
+                        directory,
+                        System.getProperty("java.class.path"),
+                        System.getProperty("java.home"),
+                        Main.class.getName());
+
+        try (ManualShell shell = new ManualShell(directory, "/tmp/q")) {
+            README.outputOf(block).orElseThrow().assertIsIn(shell.script(script + block));
+        }
+    }
+
+    @Test
     void measuredNumbersAreThoseOfTheDocumentOnPerformance() throws Exception {
         String section = README.section("## Performance");
         List<String> figures = Pattern.compile("\\d[\\d,.]*( ms)?")
@@ -104,8 +127,8 @@ class ReadmeTest {
 
     @Test
     void theCoordinatesAreThoseOfThePoms() throws Exception {
-        assertCoordinates(README.blocks("## Embed a shard", "xml").get(0), "state-machine/node", "state-machine");
-        assertCoordinates(README.blocks("## Embed a shard", "xml").get(0), "state-machine/tables", "tables");
+        assertCoordinates(README.blocks("## Write a service", "xml").get(0), "state-machine/node", "state-machine");
+        assertCoordinates(README.blocks("## Write a service", "xml").get(0), "state-machine/tables", "tables");
         assertCoordinates(ManualPage.of("docs/testing.md").blocks("xml").get(0), "tests", "tests");
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReadmeProgramTest {
     private static final ManualPage README = ManualPage.of("README.md");
     private static final ManualPage HOSTING = ManualPage.of("docs/hosting.md");
-    private static final String EMBED = "## Embed a shard";
+    private static final String EMBED = "## Write a service";
     private static final String MODULE_PATH = "### The module path";
     private static final int NEWEST_JAVA = 25;
 
