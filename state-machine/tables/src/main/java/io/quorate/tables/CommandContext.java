@@ -9,23 +9,29 @@ import java.util.random.RandomGenerator;
 /** One run of a command's handler. A client's command and a timer have their entry to themselves, and the messages of a batch share one. */
 final class CommandContext {
     final LogEntry entry;
+    /** The name of the request. */
+    final String request;
+
     final boolean ofMessage;
     private long revision;
     private RandomGenerator random;
     private Refusal passing;
+    private boolean jammed;
 
-    private CommandContext(LogEntry entry, boolean ofMessage) {
+    private CommandContext(LogEntry entry, String request, boolean ofMessage) {
         this.entry = entry;
+        this.request = request;
         this.ofMessage = ofMessage;
     }
 
-    static CommandContext of(LogEntry entry) {
-        return new CommandContext(entry, false);
+    static CommandContext of(LogEntry entry, String request) {
+        return new CommandContext(entry, request, false);
     }
 
     /** From feature level 13, a message draws only a seed from its batch, so that a refused handler's draws change no later message. */
-    static CommandContext ofMessage(LogEntry entry, long revision, RandomGenerator ofBatch, int featureLevel) {
-        CommandContext context = new CommandContext(entry, true);
+    static CommandContext ofMessage(
+            LogEntry entry, String request, long revision, RandomGenerator ofBatch, int featureLevel) {
+        CommandContext context = new CommandContext(entry, request, true);
         context.revision = revision;
         context.random = featureLevel < VersionSupport.SERVICES
                 ? ofBatch
@@ -55,6 +61,15 @@ final class CommandContext {
     /** Notes a refusal whose cause will pass. */
     void notePassing(Refusal refusal) {
         passing = refusal;
+    }
+
+    /** Notes that the handler has found no room for a message, although no receiver is stalled. */
+    void noteJam() {
+        jammed = true;
+    }
+
+    boolean isJammed() {
+        return jammed;
     }
 
     boolean isPassing(Refusal refusal) {

@@ -2,11 +2,16 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.wire.Counts.Channel;
+import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.Batch;
 import io.quorate.tables.wire.Messages.Collect;
 import io.quorate.tables.wire.Messages.Collected;
 import io.quorate.tables.wire.Messages.Cursor;
 import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.wire.Messages.Limits;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
@@ -17,9 +22,6 @@ import java.util.function.Predicate;
 
 /** Sorts the next pending messages by receiver. Cursors that lie close together share one scan of the queue. */
 final class MessageBatches {
-    /** Bounds the time for which one entry keeps its receiver from other commands. */
-    private static final int MAX_BATCH_MESSAGES = 2048;
-
     private static final int MAX_SCANNED_BYTES = 1 << 20;
     /** The most that a message's origin, id, time and framing take. */
     private static final int ENVELOPE_BYTES = 44;
@@ -31,7 +33,10 @@ final class MessageBatches {
         final List<Message> messages = new ArrayList<>();
         long bytes;
         boolean full;
-        Batch result;
+        /** Null until the batch is finished. */
+        Id last;
+
+        boolean more;
 
         Filling(Cursor cursor) {
             this.cursor = cursor;
@@ -40,7 +45,7 @@ final class MessageBatches {
 
         void offer(Message message) {
             bytes += ENVELOPE_BYTES + escapedLength(message.request());
-            full = !messages.isEmpty() && (bytes > cursor.maxBytes() || messages.size() == MAX_BATCH_MESSAGES);
+            full = !messages.isEmpty() && (bytes > cursor.maxBytes() || messages.size() >= cursor.maxMessages());
             if (!full) {
                 messages.add(new Message(
                         message.origin(),
@@ -50,10 +55,18 @@ final class MessageBatches {
             }
         }
 
-        void finish(Id scanned, boolean more) {
+        void finish(Id scanned, boolean queueGoesOn) {
             Id reached = scanned.isAfter(cursor.after()) ? scanned : cursor.after();
-            result =
-                    new Batch(messages, full ? messages.get(messages.size() - 1).id() : reached, full || more);
+            last = full ? messages.get(messages.size() - 1).id() : reached;
+            more = full || queueGoesOn;
+        }
+
+        Batch batch(List<Channel> channels) {
+            Optional<Tally> settled = messages.isEmpty() || cursor.receiver().isEmpty()
+                    ? Optional.empty()
+                    : Ledger.deliveredTo(channels, cursor.receiver(), cursor.keys()).stream()
+                            .max(Comparator.comparing(tally -> tally.last().id()));
+            return new Batch(messages, last, more, settled);
         }
     }
 
@@ -68,25 +81,31 @@ final class MessageBatches {
         this.scanned = open.get(0).cursor.after();
     }
 
-    static Collected collect(Collect query, StateView view) {
-        Optional<MessageQueue.Head> head = MessageQueue.head(view);
-        long pending = head.map(MessageQueue.Head::messages).orElse(0L);
-        boolean routed = head.map(MessageQueue.Head::routed).orElse(false);
-        if (pending == 0) {
-            return new Collected(head.isPresent(), routed, 0, List.of());
-        }
+    static Collected collect(Collect query, StateView view, boolean inUse) {
+        return QueueHead.of(view)
+                .map(head -> new Collected(
+                        true,
+                        true,
+                        head.routed(),
+                        head.messages(),
+                        head.rewinds(),
+                        MessageQueue.limits(view),
+                        head.loads(),
+                        head.messages() == 0 ? List.of() : batches(query, view)))
+                .orElse(new Collected(false, inUse, false, 0, 0, Limits.NONE, List.of(), List.of()));
+    }
+
+    private static List<Batch> batches(Collect query, StateView view) {
         List<Filling> all = query.cursors().stream().map(Filling::new).toList();
         List<Filling> open = new ArrayList<>(all);
         open.sort(Comparator.comparing(filling -> filling.cursor.after()));
         while (!open.isEmpty()) {
             new MessageBatches(open).scan(view);
-            open.removeIf(filling -> filling.result != null);
+            open.removeIf(filling -> filling.last != null);
         }
-        return new Collected(
-                true,
-                routed,
-                pending,
-                all.stream().map(filling -> filling.result).toList());
+        List<Channel> channels =
+                all.stream().anyMatch(filling -> !filling.messages.isEmpty()) ? Ledger.channels(view) : List.of();
+        return all.stream().map(filling -> filling.batch(channels)).toList();
     }
 
     /** Reads on from the first cursor, and finishes each batch whose cursor it reaches. */

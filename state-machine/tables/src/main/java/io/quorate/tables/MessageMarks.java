@@ -1,18 +1,22 @@
 package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
-import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.codec.Codecs;
-import io.quorate.tables.codec.TupleCodec;
-import io.quorate.tables.codec.TupleWriter;
-import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.Marks;
+import io.quorate.tables.wire.Counts.Mark;
+import io.quorate.tables.wire.Counts.Peer;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages.Deliver;
+import io.quorate.tables.wire.Messages.Disown;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 
@@ -22,61 +26,106 @@ import java.util.function.Predicate;
  * of a split keep all marks. A mark names its keys, because a changed route may bring older messages for other keys.
  */
 final class MessageMarks {
-    private record Mark(Bytes keys, Id last, long sentMillis) {
-        /** The time comes first, because a sender that starts on an old image of its disk uses its ids again. */
-        boolean reaches(Message message) {
-            return message.sentMillis() == sentMillis ? !message.id().isAfter(last) : message.sentMillis() < sentMillis;
-        }
-    }
-
-    private record Marks(List<Mark> marks) {
-        static final TupleCodec<Marks> CODEC = Codecs.NEWEST.of(Marks.class);
-    }
-
+    private final LogEntry entry;
     private final StateTransaction transaction;
-    private final Bytes keysOfBatch;
     private final Map<UUID, List<Mark>> stored = new HashMap<>();
-    private final Map<Bytes, Predicate<Bytes>> decoded = new HashMap<>();
-    private final Map<UUID, Message> reached = new LinkedHashMap<>();
+    private final Marks marks = new Marks(this::of);
+    private final List<Message> handled = new ArrayList<>();
 
-    MessageMarks(StateTransaction transaction, Bytes keysOfBatch) {
+    MessageMarks(LogEntry entry, StateTransaction transaction) {
+        this.entry = entry;
         this.transaction = transaction;
-        this.keysOfBatch = keysOfBatch;
-    }
-
-    private static Bytes key(UUID origin) {
-        return new TupleWriter().integer(StoreKeys.MARKS).uuid(origin).toBytes();
     }
 
     private List<Mark> of(UUID origin) {
         return stored.computeIfAbsent(origin, absent -> transaction
-                .get(key(origin))
-                .map(row -> Marks.CODEC.decode(row).marks())
+                .get(LedgerKeys.of(LedgerKeys.MARKS, origin))
+                .map(row -> Marks.Row.CODEC.decode(row).marks())
                 .orElse(List.of()));
     }
 
+    private void put(UUID origin, List<Mark> now) {
+        stored.put(origin, now);
+        transaction.put(LedgerKeys.of(LedgerKeys.MARKS, origin), Marks.Row.CODEC.encode(new Marks.Row(now)));
+    }
+
+    /** Returns true if the receiver has gone back to before the batch's predecessor. */
+    boolean hasGapBefore(Deliver batch) {
+        return batch.before().filter(before -> !marks.reach(before)).isPresent();
+    }
+
     boolean isRepeat(Message message, Bytes routingKey) {
-        for (Mark mark : of(message.origin())) {
-            if (mark.reaches(message)
-                    && decoded.computeIfAbsent(mark.keys(), MessageSender::decodeKeys)
-                            .test(routingKey)) {
-                return true;
-            }
-        }
-        return false;
+        return marks.reach(message.origin(), Position.of(message), routingKey);
     }
 
     /** Notes a message that was no repeat, and has now been handled. */
     void handled(Message message) {
-        reached.put(message.origin(), message);
+        handled.add(message);
     }
 
-    void store() {
-        reached.forEach((origin, last) -> {
-            List<Mark> marks = new ArrayList<>(of(origin));
-            marks.removeIf(mark -> mark.keys().equals(keysOfBatch));
-            marks.add(new Mark(keysOfBatch, last.id(), last.sentMillis()));
-            transaction.put(key(origin), Marks.CODEC.encode(new Marks(marks)));
+    /** Stores the marks and, if the sender counts, the handled messages. */
+    void store(Deliver batch) {
+        if (handled.isEmpty()) {
+            return;
+        }
+        batch.sender().ifPresent(sender -> {
+            checkContinues(batch, sender);
+            MessageJournal.APPLIED.append(
+                    transaction,
+                    new MessageJournal.Row(sender, batch.keys(), transaction.wallClockMillis(entry), handled));
         });
+        for (Tally more : Channels.plus(List.of(), handled)) {
+            Optional<Mark> old = marks.find(more.origin(), batch.keys());
+            Optional<Peer> sender = batch.sender().or(() -> old.flatMap(Mark::sender));
+            List<Mark> now = new ArrayList<>(of(more.origin()));
+            old.ifPresent(now::remove);
+            now.add(new Mark(
+                    batch.keys(),
+                    more.last().id(),
+                    more.last().sentMillis(),
+                    sender,
+                    sender.isPresent() ? old.map(Mark::count).orElse(0L) + more.count() : 0,
+                    sender.isPresent() ? more.routingKey() : Bytes.EMPTY,
+                    Optional.empty()));
+            put(more.origin(), now);
+        }
+    }
+
+    /**
+     * A sender that starts on an old image of its disk keeps its origin, so its new messages would hide the undone ones from a later
+     * comparison. They show here, as a mark between the first new message and its predecessor.
+     */
+    private void checkContinues(Deliver batch, Peer sender) {
+        Message first = handled.get(0);
+        int index = batch.messages().indexOf(first);
+        Optional<Tally> before = index == 0
+                ? batch.before()
+                : Optional.of(Channels.tallyOf(batch.messages().get(index - 1), 0));
+        before.filter(tally -> tally.origin().equals(first.origin())).ifPresent(tally -> marks.find(
+                        tally.origin(), batch.keys())
+                .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(tally.last()))
+                .ifPresent(mark -> MessageLosses.undone(
+                        new Disown(tally.origin(), tally.last(), mark.lastValid(), sender.shard(), "", mark.count()),
+                        entry,
+                        transaction)));
+    }
+
+    /** Records undone messages, unless the marks have changed since the courier read them. */
+    void disown(Disown command) {
+        List<Mark> old = of(command.origin());
+        Predicate<Mark> ahead =
+                mark -> mark.sender().isPresent() && mark.lastValid().isAfter(command.after());
+        if (old.stream()
+                .filter(ahead)
+                .map(Mark::lastValid)
+                .reduce(Position::max)
+                .equals(Optional.of(command.upTo()))) {
+            put(
+                    command.origin(),
+                    old.stream()
+                            .map(mark -> ahead.test(mark) ? mark.namedAfter(command.after()) : mark)
+                            .toList());
+            MessageLosses.undone(command, entry, transaction);
+        }
     }
 }

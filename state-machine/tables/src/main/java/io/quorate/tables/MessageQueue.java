@@ -2,18 +2,25 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.codec.Codecs;
-import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.wire.Counts.Load;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Messages.Confirmed;
 import io.quorate.tables.wire.Messages.Id;
+import io.quorate.tables.wire.Messages.Limits;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.Settle;
+import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
+import io.quorate.wal.log.VersionSupport;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
@@ -24,89 +31,104 @@ import java.util.function.Predicate;
  *
  * <p>Invariant: the ids of one origin rise, and only one history adds to them. So a shard takes a new origin in each timeline: after a split,
  * a promotion, a restore or a recovery.
+ *
+ * <p>A row has the origin, the time and the request. From feature level 13, the name of the request that has sent it comes first.
  */
 final class MessageQueue {
-    // These limits decide which commands are refused, so they are part of every apply function and must not change.
-    /** From this many pending messages or bytes, a receiver that takes none gets no more. From twice as many, no receiver does. */
-    static final long MAX_MESSAGES = 100_000;
-
-    static final long MAX_BYTES = 64L << 20;
-
     private static final Bytes PREFIX = StoreKeys.start(StoreKeys.MESSAGES);
     private static final Optional<Bytes> END = Optional.of(TupleWriter.endOf(PREFIX));
-    private static final Bytes HEAD =
-            new TupleWriter().integer(0).string("messages").toBytes();
-    private static final Bytes STALLED =
+    private static final Bytes LIMITS =
             new TupleWriter().integer(0).string("stalled").toBytes();
-
-    /** The origin of new messages with the timeline that it belongs to, the size of the queue, and whether it has ever had several receivers. */
-    record Head(UUID origin, long timeline, long messages, long bytes, boolean routed) {
-        private static final TupleCodec<Head> CODEC = Codecs.NEWEST.of(Head.class);
-
-        private Head plus(long moreMessages, long moreBytes, boolean nowRouted) {
-            return new Head(origin, timeline, messages + moreMessages, bytes + moreBytes, routed || nowRouted);
-        }
-
-        private boolean reaches(int factor) {
-            return messages >= factor * MAX_MESSAGES || bytes >= factor * MAX_BYTES;
-        }
-    }
-
-    private record Stalled(List<Bytes> keys) {
-        static final TupleCodec<Stalled> CODEC = Codecs.NEWEST.of(Stalled.class);
-    }
+    private static final int PAGE_ROWS = 256;
+    /** The type code of a string in a tuple. */
+    private static final int STRING = 2;
 
     private MessageQueue() {}
 
-    /** Returns empty if the shard has never sent a message. */
-    static Optional<Head> head(StateView view) {
-        return view.get(HEAD).map(Head.CODEC::decode);
+    static boolean isCounting(StateTransaction transaction) {
+        return transaction.featureLevel() >= VersionSupport.SERVICES;
     }
 
-    /**
-     * Returns whether the queue takes a message for a key.
-     *
-     * @param forwards true if a message's handler sends it. That one is not held up by the total, or two full shards would wait for each other
-     */
-    static boolean hasRoom(StateView view, Optional<Head> head, Bytes routingKey, boolean forwards) {
-        if (head.isEmpty() || !head.get().reaches(1)) {
-            return true;
+    /** Notes the last pending message of each origin, once, because those from before feature level 13 are not counted yet. */
+    static void beginCounting(StateTransaction transaction) {
+        if (transaction.get(LedgerKeys.LOG).isEmpty()) {
+            transaction.put(LedgerKeys.LOG, Bytes.EMPTY);
+            Map<UUID, Position> last = new LinkedHashMap<>();
+            scan(transaction, Id.NONE, message -> {
+                last.put(message.origin(), Position.of(message));
+                return true;
+            });
+            last.forEach((origin, position) -> noteLast(transaction, origin, position));
         }
-        return (forwards || !head.get().reaches(2))
-                && stalled(view).stream()
-                        .noneMatch(keys -> MessageSender.decodeKeys(keys).test(routingKey));
     }
 
-    private static List<Bytes> stalled(StateView view) {
-        return view.get(STALLED).map(row -> Stalled.CODEC.decode(row).keys()).orElse(List.of());
+    private static void noteLast(StateTransaction transaction, UUID origin, Position last) {
+        transaction.put(LedgerKeys.of(LedgerKeys.ORIGINS, origin), Position.CODEC.encode(last));
     }
 
-    static void add(LogEntry entry, StateTransaction transaction, Optional<Head> stored, Id id, Bytes request) {
+    static Limits limits(StateView view) {
+        return view.get(LIMITS).map(Limits.CODEC::decode).orElse(Limits.NONE);
+    }
+
+    /** @param sender the name of the request whose handler sends it, or empty if an operator does */
+    static void add(
+            LogEntry entry,
+            StateTransaction transaction,
+            Optional<QueueHead> stored,
+            String sender,
+            Id id,
+            Bytes request) {
+        QueueHead head = current(entry, transaction, stored);
+        Message message = new Message(head.origin(), id, transaction.wallClockMillis(entry), request);
+        boolean counting = isCounting(transaction);
+        if (counting && head.last().isEmpty()) {
+            beginCounting(transaction);
+        }
+        String counted = counting ? sender : "";
+        Optional<Position> last = counting ? Optional.of(Position.of(message)) : Optional.empty();
+        store(transaction, head.plus(counted, 1, put(transaction, counted, message), last));
+    }
+
+    private static QueueHead current(LogEntry entry, StateTransaction transaction, Optional<QueueHead> stored) {
         long timeline = transaction.timelineOf(entry);
-        Head head = stored.filter(old -> old.timeline() == timeline)
-                .orElseGet(() -> new Head(
-                        newOrigin(entry, timeline, stored),
-                        timeline,
-                        stored.map(Head::messages).orElse(0L),
-                        stored.map(Head::bytes).orElse(0L),
-                        stored.map(Head::routed).orElse(false)));
-        Bytes row = new TupleWriter()
-                .uuid(head.origin())
-                .integer(transaction.wallClockMillis(entry))
-                .raw(request)
+        if (stored.isEmpty()) {
+            return QueueHead.first(newOrigin(entry, timeline, stored), timeline);
+        }
+        QueueHead old = stored.get();
+        if (old.timeline() == timeline) {
+            return old;
+        }
+        old.last().ifPresent(last -> noteLast(transaction, old.origin(), last));
+        return old.in(newOrigin(entry, timeline, stored), timeline);
+    }
+
+    /** Returns the size of the row. */
+    private static int put(StateTransaction transaction, String sender, Message message) {
+        TupleWriter out = sender.isEmpty() ? new TupleWriter() : new TupleWriter().string(sender);
+        Bytes row = out.uuid(message.origin())
+                .integer(message.sentMillis())
+                .raw(message.request())
                 .toBytes();
-        transaction.put(key(id), row);
-        transaction.put(HEAD, Head.CODEC.encode(head.plus(1, row.length(), false)));
+        transaction.put(key(message.id()), row);
+        return row.length();
+    }
+
+    private static void store(StateTransaction transaction, QueueHead head) {
+        transaction.put(LedgerKeys.QUEUE_HEAD, head.encode());
     }
 
     /** No two shards of a route apply the same command, because it names keys that only one of them owns. */
-    private static UUID newOrigin(LogEntry entry, long timeline, Optional<Head> before) {
+    private static UUID newOrigin(LogEntry entry, long timeline, Optional<QueueHead> before) {
         TupleWriter seed = new TupleWriter()
                 .integer(timeline)
                 .integer(entry.lsn().value())
                 .integer(entry.timestampMillis())
                 .bytes(entry.payload());
         before.ifPresent(head -> seed.uuid(head.origin()));
+        return idOf(seed);
+    }
+
+    static UUID idOf(TupleWriter seed) {
         Bytes digest = StoredCatalog.fingerprint(seed.toBytes());
         return new UUID(digest.longAt(0), digest.longAt(Long.BYTES));
     }
@@ -119,42 +141,88 @@ final class MessageQueue {
                 .toBytes();
     }
 
-    static void settle(Settle settle, StateTransaction transaction) {
-        Optional<Head> head = head(transaction);
-        if (head.isEmpty()) {
+    static void settle(Settle settle, LogEntry entry, StateTransaction transaction) {
+        Optional<QueueHead> stored = QueueHead.of(transaction);
+        if (stored.isEmpty()) {
             return;
         }
-        long messages = 0;
-        long bytes = 0;
-        for (Id id : settle.handled()) {
+        QueueHead head = take(transaction, stored.get(), settle.handled(), new ArrayList<>());
+        for (Confirmed batch : settle.confirmed()) {
+            List<Message> taken = new ArrayList<>();
+            head = take(transaction, head, batch.ids(), taken);
+            Channels.confirm(batch, taken, entry, transaction);
+        }
+        store(
+                transaction,
+                head.settled(settle.routed(), settle.jammed(), !settle.blocked().isEmpty()));
+        Limits limits = new Limits(settle.stalled(), settle.blocked());
+        if (!limits.equals(limits(transaction))) {
+            transaction.put(LIMITS, Limits.CODEC.encode(limits));
+        }
+    }
+
+    /** Deletes those of some messages that are pending, and adds them to a list. */
+    private static QueueHead take(StateTransaction transaction, QueueHead head, List<Id> ids, List<Message> taken) {
+        Map<String, Load> freed = new LinkedHashMap<>();
+        for (Id id : ids) {
             Bytes key = key(id);
-            Optional<Bytes> row = transaction.get(key);
-            if (row.isPresent()) {
+            transaction.get(key).ifPresent(row -> {
                 transaction.delete(key);
-                messages++;
-                bytes += row.get().length();
-            }
+                taken.add(message(id, row));
+                String sender = row.at(0) == STRING ? new TupleReader(row).string() : "";
+                freed.merge(sender, new Load(sender, 1, row.length()), (sum, one) -> sum.plus(1, one.bytes()));
+            });
         }
-        transaction.put(HEAD, Head.CODEC.encode(head.get().plus(-messages, -bytes, settle.routed())));
-        if (!settle.stalled().equals(stalled(transaction))) {
-            transaction.put(STALLED, Stalled.CODEC.encode(new Stalled(settle.stalled())));
+        QueueHead left = head;
+        for (Load load : freed.values()) {
+            left = left.plus(load.request(), -load.messages(), -load.bytes(), Optional.empty());
         }
+        return left;
+    }
+
+    /**
+     * Makes delivered messages pending again, under their old ids.
+     *
+     * @param complete true if no more follow, so that the couriers must read the queue from its start
+     */
+    static void restore(StateTransaction transaction, List<Message> messages, boolean complete) {
+        long bytes = 0;
+        for (Message message : messages) {
+            bytes += put(transaction, "", message);
+        }
+        QueueHead head = QueueHead.of(transaction).orElseThrow().plus("", messages.size(), bytes, Optional.empty());
+        store(transaction, complete ? head.rewound() : head);
+    }
+
+    private static Message message(Id id, Bytes row) {
+        TupleReader in = new TupleReader(row);
+        if (row.at(0) == STRING) {
+            in.skip();
+        }
+        return new Message(in.uuid(), id, in.integer(), in.rest());
     }
 
     /** Visits the messages after an id, until the visitor returns false. */
     static void scan(StateView view, Id after, Predicate<Message> visitor) {
-        view.scan(StoreKeys.successor(key(after)), END, (key, row) -> {
-            TupleReader id = new TupleReader(StoreKeys.tail(key, PREFIX.length()));
-            TupleReader in = new TupleReader(row);
-            UUID origin = in.uuid();
-            long sentMillis = in.integer();
-            return visitor.test(new Message(origin, new Id(id.integer(), (int) id.integer()), sentMillis, in.rest()));
-        });
+        view.scan(
+                StoreKeys.successor(key(after)),
+                END,
+                (key, row) -> visitor.test(message(idIn(StoreKeys.tail(key, PREFIX.length())), row)));
+    }
+
+    private static Id idIn(Bytes tail) {
+        TupleReader id = new TupleReader(tail);
+        return new Id(id.integer(), (int) id.integer());
+    }
+
+    static RawPage page(StateView view, Optional<Bytes> after) {
+        return StoreKeys.page(
+                view, PREFIX, after, PAGE_ROWS, row -> message(Id.NONE, row).request());
     }
 
     static Optional<Message> oldest(StateView view) {
         List<Message> found = new ArrayList<>(1);
-        if (head(view).filter(head -> head.messages() > 0).isPresent()) {
+        if (QueueHead.of(view).filter(head -> head.messages() > 0).isPresent()) {
             scan(view, Id.NONE, pending -> !found.add(pending));
         }
         return found.stream().findFirst();

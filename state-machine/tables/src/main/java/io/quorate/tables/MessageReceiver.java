@@ -3,12 +3,14 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.wire.Messages.Cause;
 import io.quorate.tables.wire.Messages.Deliver;
 import io.quorate.tables.wire.Messages.Message;
 import io.quorate.tables.wire.Messages.Receipt;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.random.RandomGenerator;
 
 /**
@@ -21,37 +23,53 @@ final class MessageReceiver {
         void run(Handler<?, ?> handler, Bytes encoded, Request<?> request, CommandContext context);
     }
 
-    private final Layout layout;
     private final LogEntry entry;
     private final StateTransaction transaction;
-    private final Handlers handlers;
     private final RandomGenerator random;
     private long nextRevision;
     private boolean congested;
+    private boolean jammed;
 
-    private MessageReceiver(Layout layout, LogEntry entry, StateTransaction transaction, Handlers handlers) {
-        this.layout = layout;
+    private MessageReceiver(LogEntry entry, StateTransaction transaction) {
         this.entry = entry;
         this.transaction = transaction;
-        this.handlers = handlers;
         this.random = entry.random();
         this.nextRevision = Revisions.of(entry, transaction);
     }
 
     static Receipt apply(
             Layout layout, Deliver batch, LogEntry entry, StateTransaction transaction, Handlers handlers) {
-        return new MessageReceiver(layout, entry, transaction, handlers).apply(batch);
+        MessageReceiver receiver = new MessageReceiver(entry, transaction);
+        return receiver.apply(batch, request -> receiver.handle(layout, handlers, request));
     }
 
-    private Receipt apply(Deliver batch) {
-        MessageMarks marks = new MessageMarks(transaction, batch.keys());
+    /** Keeps the messages of a batch that an operator has skipped as refused ones, or their sender would repeat the batch. */
+    static void skip(Deliver batch, LogEntry entry, StateTransaction transaction) {
+        MessageReceiver receiver = new MessageReceiver(entry, transaction);
+        Refusal refusal = new Refusal("skipped", "its batch has halted the shard, and an operator has skipped that");
+        receiver.apply(batch, request -> receiver.keep(request, refusal));
+    }
+
+    private Receipt apply(Deliver batch, Function<Bytes, Optional<String>> handle) {
+        MessageMarks marks = new MessageMarks(entry, transaction);
+        if (marks.hasGapBefore(batch)) {
+            return receipt(
+                    batch,
+                    0,
+                    Optional.of("it has gone back, and gets its lost messages first"),
+                    Optional.of(Cause.GAP));
+        } else if (MessageQueue.isCounting(transaction) && MessageHolds.isHeld(entry, transaction)) {
+            return receipt(batch, 0, Optional.of("a backup holds its messages"), Optional.of(Cause.HELD));
+        }
         long firstRevision = nextRevision;
         Optional<String> obstacle = Optional.empty();
         int handled = 0;
         for (Message message : batch.messages()) {
             Bytes routingKey = Handler.routingKeyOf(message.request());
             if (!marks.isRepeat(message, routingKey)) {
-                obstacle = handle(message.request(), routingKey);
+                obstacle = transaction.owns(routingKey)
+                        ? handle.apply(message.request())
+                        : Optional.of("it does not own the key " + CodecException.quote(routingKey.utf8()));
                 if (obstacle.isPresent()) {
                     break;
                 }
@@ -59,18 +77,26 @@ final class MessageReceiver {
             }
             handled++;
         }
-        marks.store();
+        marks.store(batch);
         if (nextRevision > firstRevision + 1) {
             Revisions.usedUpTo(nextRevision - 1, entry, transaction);
         }
-        return new Receipt(handled, obstacle, congested);
+        return receipt(batch, handled, obstacle, jammed ? Optional.of(Cause.JAM) : Optional.empty());
+    }
+
+    /** A sender that does not count may be of release 0.8, which cannot read a cause. */
+    private Receipt receipt(Deliver batch, int handled, Optional<String> obstacle, Optional<Cause> cause) {
+        return new Receipt(
+                handled, obstacle, congested, cause.filter(any -> batch.sender().isPresent()));
+    }
+
+    private Optional<String> keep(Bytes encoded, Refusal refusal) {
+        RefusedMessages.keep(transaction, encoded, nextRevision++, transaction.wallClockMillis(entry), refusal);
+        return Optional.empty();
     }
 
     /** Returns why the message must wait. */
-    private Optional<String> handle(Bytes encoded, Bytes routingKey) {
-        if (!transaction.owns(routingKey)) {
-            return Optional.of("it does not own the key " + CodecException.quote(routingKey.utf8()));
-        }
+    private Optional<String> handle(Layout layout, Handlers handlers, Bytes encoded) {
         TupleReader in = new TupleReader(encoded);
         Handler<?, ?> handler;
         Request<?> request;
@@ -80,7 +106,8 @@ final class MessageReceiver {
         } catch (CodecException unknown) {
             return Optional.of(unknown.getMessage() + "; deploy the sender's build, and run 'quorate shards upgrade'");
         }
-        CommandContext context = CommandContext.ofMessage(entry, nextRevision, random, transaction.featureLevel());
+        CommandContext context =
+                CommandContext.ofMessage(entry, handler.name(), nextRevision, random, transaction.featureLevel());
         transaction.keepChanges();
         try {
             handlers.run(handler, encoded, request, context);
@@ -88,9 +115,10 @@ final class MessageReceiver {
             transaction.undoChanges();
             if (context.isPassing(refusal)) {
                 congested = refusal.code().equals(Optional.of(Refusal.BACKLOG_FULL));
+                jammed = congested && context.isJammed();
                 return Optional.of(refusal.getMessage());
             }
-            RefusedMessages.keep(transaction, encoded, nextRevision, transaction.wallClockMillis(entry), refusal);
+            return keep(encoded, refusal);
         }
         nextRevision++;
         return Optional.empty();

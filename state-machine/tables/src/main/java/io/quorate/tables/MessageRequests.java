@@ -5,13 +5,37 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.CodecException;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.QueueHead;
 import io.quorate.tables.wire.Catalog;
+import io.quorate.tables.wire.Counts.Loss;
+import io.quorate.tables.wire.Counts.Mark;
 import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.Messages.AdvanceLoss;
+import io.quorate.tables.wire.Messages.Blocked;
+import io.quorate.tables.wire.Messages.Collect;
+import io.quorate.tables.wire.Messages.Collected;
+import io.quorate.tables.wire.Messages.Confirmed;
+import io.quorate.tables.wire.Messages.Cursor;
+import io.quorate.tables.wire.Messages.Deliver;
+import io.quorate.tables.wire.Messages.Disown;
+import io.quorate.tables.wire.Messages.Forget;
+import io.quorate.tables.wire.Messages.Hold;
+import io.quorate.tables.wire.Messages.Introduce;
+import io.quorate.tables.wire.Messages.Message;
+import io.quorate.tables.wire.Messages.ReadLost;
+import io.quorate.tables.wire.Messages.Receipt;
+import io.quorate.tables.wire.Messages.Release;
+import io.quorate.tables.wire.Messages.Rewind;
+import io.quorate.tables.wire.Messages.Settle;
 import io.quorate.tables.wire.Reserved.RawPage;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.VersionSupport;
 import java.util.List;
+import java.util.Optional;
 
 /** Answers the requests of {@link Messages}. A bad one causes a {@link CodecException}. */
 final class MessageRequests {
@@ -19,12 +43,18 @@ final class MessageRequests {
 
     /** Checks that nothing in a command can make {@link #apply} fail. */
     static void validate(Messages.Request command) {
-        if (command instanceof Messages.Deliver batch) {
+        if (command instanceof Deliver batch) {
             checkKeys(List.of(batch.keys()));
             batch.messages().forEach(message -> Handler.routingKeyOf(message.request()));
-        } else if (command instanceof Messages.Settle settle) {
+        } else if (command instanceof Settle settle) {
             checkKeys(settle.stalled());
-        } else if (!(command instanceof Messages.Resolve)) {
+            checkKeys(settle.confirmed().stream().map(Confirmed::keys).toList());
+            checkKeys(settle.blocked().stream().map(Blocked::keys).toList());
+        } else if (command instanceof Rewind rewind) {
+            checkKeys(List.of(rewind.keys()));
+            rewind.marks()
+                    .forEach(of -> checkKeys(of.marks().stream().map(Mark::keys).toList()));
+        } else if (command instanceof Messages.Query) {
             throw new CodecException("a reserved query was sent as a command");
         }
     }
@@ -47,6 +77,16 @@ final class MessageRequests {
         }
     }
 
+    /** Returns true for a command that a replica of release 0.8 would refuse as malformed. */
+    private static boolean needsCounting(Messages.Request command) {
+        if (command instanceof Deliver batch) {
+            return batch.sender().isPresent() || batch.before().isPresent();
+        } else if (command instanceof Settle settle) {
+            return !settle.confirmed().isEmpty() || !settle.blocked().isEmpty() || settle.jammed();
+        }
+        return !(command instanceof Messages.Resolve);
+    }
+
     static Bytes apply(
             Layout layout,
             Messages.Request command,
@@ -54,34 +94,100 @@ final class MessageRequests {
             StateTransaction transaction,
             MessageReceiver.Handlers handlers) {
         checkLevel(transaction);
-        if (command instanceof Messages.Deliver batch) {
-            return Messages.Receipt.CODEC.encode(MessageReceiver.apply(layout, batch, entry, transaction, handlers));
-        } else if (command instanceof Messages.Settle settle) {
-            MessageQueue.settle(settle, transaction);
-            return Bytes.EMPTY;
+        if (MessageQueue.isCounting(transaction)) {
+            MessageQueue.beginCounting(transaction);
+        } else if (needsCounting(command)) {
+            throw Refusal.of(
+                    Refusal.BAD_REQUEST,
+                    "the counts of messages need feature level " + VersionSupport.SERVICES
+                            + "; raise it with 'quorate shards upgrade'");
         }
-        return Messages.Resolve.ANSWER.encode(RefusedMessages.resolve((Messages.Resolve) command, entry, transaction));
+        if (command instanceof Deliver batch) {
+            return Receipt.CODEC.encode(MessageReceiver.apply(layout, batch, entry, transaction, handlers));
+        } else if (command instanceof Messages.Resolve resolve) {
+            return Messages.Resolve.ANSWER.encode(RefusedMessages.resolve(resolve, entry, transaction));
+        }
+        return keepAccounts(command, entry, transaction).orElse(Bytes.EMPTY);
+    }
+
+    private static Optional<Bytes> keepAccounts(
+            Messages.Request command, LogEntry entry, StateTransaction transaction) {
+        if (command instanceof Settle settle) {
+            MessageQueue.settle(settle, entry, transaction);
+        } else if (command instanceof Introduce introduce) {
+            if (transaction.get(LedgerKeys.LOG).orElseThrow().isEmpty()) {
+                transaction.put(
+                        LedgerKeys.LOG, new TupleWriter().uuid(introduce.log()).toBytes());
+            }
+            return Optional.of(Ledger.of(transaction).encode());
+        } else if (command instanceof Rewind rewind) {
+            return Channels.rewind(rewind, entry, transaction)
+                    .map(row -> new TupleWriter().integer(row).toBytes());
+        } else if (command instanceof Disown disown) {
+            new MessageMarks(entry, transaction).disown(disown);
+        } else if (command instanceof AdvanceLoss step) {
+            return MessageLosses.advance(step, transaction).map(Loss.CODEC::encode);
+        } else if (command instanceof Forget rule) {
+            long nowMillis = transaction.wallClockMillis(entry);
+            boolean sent =
+                    MessageJournal.SENT.forget(rule, nowMillis, transaction, row -> Channels.forget(row, transaction));
+            boolean applied = MessageJournal.APPLIED.forget(rule, nowMillis, transaction, row -> {});
+            return Optional.of(Forget.ANSWER.encode(sent || applied));
+        } else if (command instanceof Hold hold) {
+            MessageHolds.set(hold.id(), hold.millis(), entry, transaction);
+        } else if (command instanceof Release release) {
+            MessageHolds.set(release.id(), 0, entry, transaction);
+        } else {
+            throw new AssertionError("unhandled: " + command);
+        }
+        return Optional.empty();
+    }
+
+    /** Takes the place of {@link #apply} for any entry that an operator has skipped. */
+    static void skipped(LogEntry entry, StateTransaction transaction) {
+        Optional<Messages.Request> command;
+        try {
+            command = Messages.decode(entry.payload());
+            command.ifPresent(MessageRequests::validate);
+        } catch (CodecException malformed) {
+            return;
+        }
+        // A shard without a catalog must stay empty.
+        if (command.orElse(null) instanceof Deliver batch
+                && transaction.get(StoreKeys.HEAD).isPresent()) {
+            MessageReceiver.skip(batch, entry, transaction);
+        }
     }
 
     static Bytes query(Layout layout, Messages.Request query, StateView view) {
-        if (query instanceof Messages.Collect collect) {
-            checkKeys(collect.cursors().stream().map(Messages.Cursor::keys).toList());
-            return Messages.Collected.CODEC.encode(MessageBatches.collect(collect, view));
+        if (query instanceof Collect collect) {
+            checkKeys(collect.cursors().stream().map(Cursor::keys).toList());
+            return Collected.CODEC.encode(MessageBatches.collect(collect, view, isInUse(layout, view)));
         } else if (query instanceof Messages.Count) {
             return Messages.Count.ANSWER.encode(counts(layout, view));
+        } else if (query instanceof Messages.ReadLedger) {
+            return Ledger.of(view).encode();
         } else if (query instanceof Messages.ReadRefused read) {
             return RawPage.CODEC.encode(RefusedMessages.page(view, read.after()));
+        } else if (query instanceof Messages.ReadPending read) {
+            return RawPage.CODEC.encode(MessageQueue.page(view, read.after()));
+        } else if (query instanceof ReadLost read) {
+            return RawPage.CODEC.encode(MessageLosses.page(view, read));
         }
         throw new CodecException("a reserved command was sent as a query");
     }
 
+    private static boolean isInUse(Layout layout, StateView view) {
+        return layout.catalog().commands().stream().anyMatch(Catalog.CommandInfo::message)
+                || QueueHead.of(view).isPresent()
+                || IndexEntries.hasAtLeast(view, LedgerKeys.MARKS, 1);
+    }
+
     static MessageCounts counts(Layout layout, StateView view) {
         return new MessageCounts(
-                layout.catalog().commands().stream().anyMatch(Catalog.CommandInfo::message)
-                        || MessageQueue.head(view).isPresent()
-                        || IndexEntries.hasAtLeast(view, StoreKeys.start(StoreKeys.MARKS), 1),
-                MessageQueue.head(view).map(MessageQueue.Head::messages).orElse(0L),
-                MessageQueue.oldest(view).map(Messages.Message::sentMillis),
+                isInUse(layout, view),
+                QueueHead.of(view).map(QueueHead::messages).orElse(0L),
+                MessageQueue.oldest(view).map(Message::sentMillis),
                 RefusedMessages.count(view));
     }
 }

@@ -4,11 +4,16 @@ import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
+import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Messages.Id;
 import io.quorate.tables.wire.Messages.Refused;
 import io.quorate.tables.wire.Messages.Resolve;
 import io.quorate.tables.wire.Reserved.RawPage;
+import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -82,6 +87,32 @@ final class RefusedMessages {
         } else {
             transaction.put(key, Refused.CODEC.encode(new Refused(millis, request, "", Optional.empty())));
             transaction.put(wordingKey(key), Wording.CODEC.encode(new Wording(reason, refusal.code())));
+            count(transaction, request, 1);
+        }
+    }
+
+    /** Counts the kept messages of each request, so that its senders can stop before they fill the disk. */
+    private static void count(StateTransaction transaction, Bytes request, int sign) {
+        if (MessageQueue.isCounting(transaction)) {
+            String name = new TupleReader(request).string();
+            Bytes key = LedgerKeys.of(LedgerKeys.REFUSED, name);
+            Load load = transaction
+                    .get(key)
+                    .map(Load.CODEC::decode)
+                    .orElse(new Load(name, 0, 0))
+                    .plus(sign, (long) sign * request.length());
+            if (load.messages() == 0) {
+                transaction.delete(key);
+            } else {
+                transaction.put(key, Load.CODEC.encode(load));
+            }
+        }
+    }
+
+    /** Notes that a trim drops an event, which may be a refused message. */
+    static void trimmed(StateTransaction transaction, RawRow event) {
+        if (event.key().startsWith(PREFIX)) {
+            count(transaction, Refused.CODEC.decode(event.row()).request(), -1);
         }
     }
 
@@ -106,10 +137,11 @@ final class RefusedMessages {
             Optional<Bytes> row = transaction.get(key);
             if (row.isPresent() && transaction.owns(RoutingKeys.of(tail, 0))) {
                 deleteEvent(transaction, key);
+                Bytes request = Refused.CODEC.decode(row.get()).request();
+                count(transaction, request, -1);
                 if (command.sendAgain()) {
-                    Bytes request = Refused.CODEC.decode(row.get()).request();
                     MessageQueue.add(
-                            entry, transaction, MessageQueue.head(transaction), new Id(revision, found), request);
+                            entry, transaction, QueueHead.of(transaction), "", new Id(revision, found), request);
                 }
                 found++;
             }

@@ -1,8 +1,16 @@
 package io.quorate.tables;
 
+import io.quorate.statemachine.app.StateView;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.wire.Reserved.RawPage;
+import io.quorate.tables.wire.Reserved.RawRow;
 import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
@@ -13,7 +21,8 @@ import java.util.regex.Pattern;
  * (0, "catalog")                               the catalog
  * (0, "revisions")                             after an import or messages: what to add to an LSN, see {@link Revisions}
  * (0, "messages")                              the origin and the size of the {@link MessageQueue}
- * (0, "stalled")                               the keys of the receivers that take no messages
+ * (0, "stalled")                               the receivers that take no messages, or none of some request
+ * (0, "holds")                                 the {@link MessageHolds} of backups
  * (0, "backfill", table)                       while a backfill runs: the key of the next row to compute
  * (0, "unready", index)                        while the index is built: the key of the next row to add
  * (0, "unready", index, values...)             no bytes; several rows have these values of a unique index
@@ -21,8 +30,10 @@ import java.util.regex.Pattern;
  * (2, outbox, routing key, revision, position) the event
  * (2, "refused messages", routing key, revision) see {@link RefusedMessages}
  * (3, index, values..., key fields...)         no bytes
- * (4, revision, position)                      a pending message: its origin, its time and its request
- * (5, origin)                                  the {@link MessageMarks} of a sender
+ * (4, revision, position)                      a pending message, see {@link MessageQueue}
+ * (5, ...) and (6, ...)                        the marks and the counts of messages, see {@link LedgerKeys}
+ * (7, journal, number)                         a row of a {@link MessageJournal}
+ * (8, loss, time, (revision, position))        a message of one of the {@link MessageLosses}
  * </pre>
  */
 final class StoreKeys {
@@ -30,13 +41,15 @@ final class StoreKeys {
     static final int EVENTS = 2;
     static final int ENTRIES = 3;
     static final int MESSAGES = 4;
-    static final int MARKS = 5;
+    static final int JOURNALS = 7;
+    static final int LOST = 8;
 
     static final Bytes HEAD = new TupleWriter().integer(0).string("head").toBytes();
     static final Bytes CATALOG = new TupleWriter().integer(0).string("catalog").toBytes();
     static final Bytes REVISIONS =
             new TupleWriter().integer(0).string("revisions").toBytes();
 
+    private static final int PAGE_BYTES = 1 << 20;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,62}");
 
     private StoreKeys() {}
@@ -74,6 +87,20 @@ final class StoreKeys {
 
     static Bytes tail(Bytes key, int offset) {
         return key.slice(offset, key.length() - offset);
+    }
+
+    /** Reads the rows with a prefix, whoever owns them. A page's keys lack the prefix. */
+    static RawPage page(StateView view, Bytes prefix, Optional<Bytes> after, int limit, UnaryOperator<Bytes> value) {
+        List<RawRow> rows = new ArrayList<>();
+        long[] bytes = {0};
+        Bytes from = after.map(last -> successor(join(prefix, last))).orElse(prefix);
+        view.scan(from, Optional.of(TupleWriter.endOf(prefix)), (key, row) -> {
+            rows.add(new RawRow(tail(key, prefix.length()), value.apply(row)));
+            bytes[0] += row.length();
+            return rows.size() < limit && bytes[0] < PAGE_BYTES;
+        });
+        boolean full = rows.size() == limit || bytes[0] >= PAGE_BYTES;
+        return new RawPage(rows, full ? Optional.of(rows.get(rows.size() - 1).key()) : Optional.empty());
     }
 
     /** Returns the least key after this one. */

@@ -53,6 +53,9 @@ public class TableApplication implements Application, Inspectable, MessageSender
     private static final Bytes SETTLE =
             new TupleWriter().raw(Messages.START).string("Settle").toBytes();
 
+    private static final Bytes FORGET =
+            new TupleWriter().raw(Messages.START).string("Forget").toBytes();
+
     private final Schema schema;
     private final EmitTimes emitTimes = new EmitTimes();
     private final RowCheck rowCheck = new RowCheck();
@@ -85,7 +88,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
     /** Returns true for the deletion of delivered events and messages. */
     @Override
     public final boolean freesSpace(Bytes command) {
-        return command.startsWith(ACKNOWLEDGE) || command.startsWith(SETTLE);
+        return command.startsWith(ACKNOWLEDGE) || command.startsWith(SETTLE) || command.startsWith(FORGET);
     }
 
     @Override
@@ -162,8 +165,13 @@ public class TableApplication implements Application, Inspectable, MessageSender
         Handler<?, ?> handler =
                 commandHandler(layout, in, entry.record().timer().isPresent());
         Request<?> request = handler.decode(in);
-        return () ->
-                run(layout, handler, request, CommandContext.of(entry), transaction, keyUse(handler, command, request));
+        return () -> run(
+                layout,
+                handler,
+                request,
+                CommandContext.of(entry, handler.name()),
+                transaction,
+                keyUse(handler, command, request));
     }
 
     private Bytes run(
@@ -189,6 +197,11 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final boolean isWording(Bytes key) {
         return RefusedMessages.isWording(key);
+    }
+
+    @Override
+    public final void skipped(LogEntry entry, StateTransaction transaction) {
+        MessageRequests.skipped(entry, transaction);
     }
 
     @Override
@@ -337,6 +350,7 @@ public class TableApplication implements Application, Inspectable, MessageSender
                 continue;
             }
             if (event) {
+                RefusedMessages.trimmed(transaction, row);
                 RefusedMessages.deleteEvent(transaction, row.key());
             } else {
                 layout.get().table(name).delete(transaction, row.key(), row.row());

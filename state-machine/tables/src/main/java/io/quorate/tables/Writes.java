@@ -3,7 +3,6 @@ package io.quorate.tables;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.Timers;
 import io.quorate.tables.codec.CodecException;
-import io.quorate.tables.wire.Messages;
 import io.quorate.tables.wire.RoutingKeys;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
@@ -37,8 +36,8 @@ public final class Writes extends Reads {
     private final StateTransaction transaction;
     private final EmitTimes emitTimes;
     private final CommandContext context;
+    private final Sending sending;
     private int events;
-    private int messages;
 
     Writes(Layout layout, CommandContext context, StateTransaction transaction, KeyUse keys, EmitTimes emitTimes) {
         super(layout, transaction, false, Optional.of(keys));
@@ -46,6 +45,7 @@ public final class Writes extends Reads {
         this.entry = context.entry;
         this.emitTimes = emitTimes;
         this.transaction = transaction;
+        this.sending = new Sending(context, transaction);
     }
 
     /**
@@ -144,7 +144,8 @@ public final class Writes extends Reads {
      * dropped, so a receiver that must answer sends a message of its own. A refused message is kept for the operator.
      *
      * @param command one that the schema declares as a {@linkplain Schema.Builder#message message} or a command
-     * @throws Refusal if it takes more than 100 KiB; or with {@link Refusal#BACKLOG_FULL}, after which a timer or a message is tried again
+     * @throws Refusal if it takes more than 100 KiB, or if the command sends more than a million messages or 128 MiB; or with
+     *     {@link Refusal#BACKLOG_FULL}, after which a timer or a message is tried again
      */
     public void send(Request<?> command) {
         Handler<?, ?> handler = layout.handler(command);
@@ -162,12 +163,13 @@ public final class Writes extends Reads {
         } catch (Refusal tooLow) {
             throw passing(tooLow);
         }
-        Optional<MessageQueue.Head> head = MessageQueue.head(transaction);
-        if (!MessageQueue.hasRoom(transaction, head, Handler.routingKeyOf(request), context.ofMessage)) {
-            throw passing(new Refusal(
-                    Refusal.BACKLOG_FULL, "the shard has too many undelivered messages; see 'quorate status'"));
-        }
-        MessageQueue.add(entry, transaction, head, new Messages.Id(revision(), messages++), request);
+        sending.send(handler.name(), request).ifPresent(objection -> {
+            Refusal refusal = new Refusal(Refusal.BACKLOG_FULL, objection.reason());
+            if (objection.shortage() == Sending.Shortage.FULL) {
+                context.noteJam();
+            }
+            throw context.ofMessage && objection.shortage() == Sending.Shortage.HOPELESS ? refusal : passing(refusal);
+        });
     }
 
     /** Returns the leader's clock at this command, to within 50 ms. It is the same on every replica, and never goes back. */

@@ -6,8 +6,10 @@ import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.Lsn;
+import io.quorate.wal.log.VersionSupport;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
@@ -15,10 +17,16 @@ import java.util.function.BiFunction;
  * Runs the courier of a node on the caller's thread.
  *
  * @param appends commits a command in one of the receivers, which include the sender
+ * @param queries asks one of them, and throws if that is halted
  */
 record DrivenCourier(
-        DrivenReplica replica, Map<ShardId, Bytes> shards, BiFunction<ShardId, Bytes, AppendOutcome> appends)
+        DrivenReplica replica,
+        Map<ShardId, Bytes> shards,
+        BiFunction<ShardId, Bytes, AppendOutcome> appends,
+        BiFunction<ShardId, Bytes, Bytes> queries)
         implements MessageSender.Network {
+    /** All shards of a driver come from one by splits. */
+    private static final UUID LOG = new UUID(0, 1);
 
     /**
      * Takes steps until each message is delivered or must wait.
@@ -63,5 +71,37 @@ record DrivenCourier(
     @Override
     public CompletableFuture<AppendOutcome> append(ShardId shard, Bytes command) {
         return CompletableFuture.completedFuture(appends.apply(shard, command));
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(ShardId shard, Bytes query) {
+        return CompletableFuture.completedFuture(query)
+                .thenApply(any -> new QueryResult(applied(), queries.apply(shard, query)));
+    }
+
+    @Override
+    public boolean counts() {
+        return replica.machine().versions().featureLevel() >= VersionSupport.SERVICES;
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return replica.machine().wallClockMillis().orElse(0);
+    }
+
+    @Override
+    public CompletableFuture<Optional<UUID>> logOf(ShardId shard) {
+        return CompletableFuture.completedFuture(Optional.of(LOG));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Lsn>> confirmedByStandbys(ShardId shard) {
+        return CompletableFuture.completedFuture(Optional.empty());
+    }
+
+    /** No shard of a driver goes back, so a loss is a fault of the library. */
+    @Override
+    public CompletableFuture<Void> reportLoss(UUID id, String description) {
+        return CompletableFuture.failedFuture(new IllegalStateException(description));
     }
 }

@@ -80,7 +80,10 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
                 DrivenReplica replica = driver.leader().replica();
                 if (!driver.isHalted() && replica.application() instanceof MessageSender sender) {
                     MessageSender.Courier courier = new DrivenCourier(
-                                    replica, keys, (shard, command) -> append(drivers.get(shard), command))
+                                    replica,
+                                    keys,
+                                    (shard, command) -> append(drivers.get(shard), command),
+                                    (shard, query) -> query(drivers.get(shard), query))
                             .run(sender, MAX_STEPS)
                             .orElseThrow(DrivenRoute::endless);
                     delivered += courier.delivered();
@@ -96,6 +99,13 @@ record DrivenRoute(ShardDriver root) implements ShardSet {
 
     private static IllegalStateException endless() {
         return new IllegalStateException("the handlers of messages keep sending further messages");
+    }
+
+    private static Bytes query(ShardDriver shard, Bytes query) {
+        if (shard.isHalted()) {
+            throw new IllegalStateException("it is halted");
+        }
+        return shard.leader().replica().query(query);
     }
 
     private static AppendOutcome append(ShardDriver receiver, Bytes command) {

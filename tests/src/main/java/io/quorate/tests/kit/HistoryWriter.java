@@ -202,12 +202,17 @@ final class HistoryWriter {
                     Map.of(Subject.SHARD, replica.machine().ownedKeys().encode());
             // The steps follow from the history, so that an application without messages gets the same one from each
             // seed.
-            new DrivenCourier(replica, self, (shard, command) -> {
-                        checked.add(command);
-                        List<AppendOutcome> outcomes = commit(List.of(LogRecord.sessionless(EntryKind.USER, command)))
-                                .outcomes();
-                        return outcomes.get(outcomes.size() - 1);
-                    })
+            new DrivenCourier(
+                            replica,
+                            self,
+                            (shard, command) -> {
+                                checked.add(command);
+                                List<AppendOutcome> outcomes = commit(
+                                                List.of(LogRecord.sessionless(EntryKind.USER, command)))
+                                        .outcomes();
+                                return outcomes.get(outcomes.size() - 1);
+                            },
+                            (shard, query) -> replica.query(query))
                     .run(sender, 1 + steps.size() % MOST_COURIER_STEPS);
         }
     }

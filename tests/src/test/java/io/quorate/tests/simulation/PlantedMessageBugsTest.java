@@ -14,20 +14,31 @@ import org.junit.jupiter.params.provider.EnumSource;
 class PlantedMessageBugsTest {
     private static final String RANDOM = "eachMessageIsAppliedOnceAndInTheOrderOfItsPair";
 
+    private static final String GOING_BACK = "afterShardsGoBackEachMessageIsAppliedOnceOrIsListed";
+
     enum PlantedBug {
-        A_REPEAT_IS_APPLIED(RANDOM, "MessageReceiver", "marks.store();", ""),
+        A_REPEAT_IS_APPLIED(RANDOM, "MessageReceiver", "marks.store(batch);", ""),
         THE_HALVES_SHARE_AN_ORIGIN(RANDOM, "MessageQueue", "old.timeline() == timeline", "true"),
-        A_LANE_SKIPS_WHAT_HAS_FAILED(RANDOM, "Lane", "done.isEmpty() ? after :", "done.isEmpty() ? batch.last() :"),
+        A_LANE_SKIPS_WHAT_HAS_FAILED(
+                RANDOM,
+                "Lane",
+                "emptyAtLsn = -1;\n        if (isTooLarge",
+                "after = batch.last();\n        if (isTooLarge"),
         A_MARK_IGNORES_THE_TIME(
                 "aSenderThatStartsOnAnOldImageOfItsDiskLosesNoNewMessage",
-                "MessageMarks",
-                "message.sentMillis() == sentMillis",
-                "true"),
+                "wire.Counts",
+                "comparingLong(Position::sentMillis).thenComparing(",
+                "comparing("),
         A_MARK_COVERS_ALL_KEYS(
                 "aKeyThatMovesToAnotherReceiverGetsItsOlderMessages",
-                "MessageMarks",
+                "messages.Marks",
                 "computeIfAbsent(mark.keys(), MessageSender::decodeKeys)",
-                "computeIfAbsent(mark.keys(), any -> key -> true)");
+                "computeIfAbsent(mark.keys(), any -> key -> true)"),
+        A_BATCH_HIDES_A_GAP(GOING_BACK, "MessageReceiver", "marks.hasGapBefore(batch)", "false"),
+        AN_IDLE_RECEIVER_IS_NOT_REFILLED(GOING_BACK, "Channels", "(lacks ? lacking : left)", "left"),
+        UNDONE_MESSAGES_ARE_NOT_NAMED(GOING_BACK, "messages.RouteAudit", "if (ahead.isEmpty())", "if (ahead != null)"),
+        A_SPLIT_FORGETS_AN_ORIGIN(
+                RANDOM, "MessageQueue", "old.last().ifPresent(last -> noteLast(transaction, old.origin(), last));", "");
 
         private final String test;
         private final Patch patch;
@@ -41,7 +52,8 @@ class PlantedMessageBugsTest {
     @ParameterizedTest
     @EnumSource
     void theSimulationFailsWithTheBug(PlantedBug bug, @TempDir Path directory) throws Exception {
-        PatchedTestRun run = new PatchedTestRun("tests", "io.quorate.tests.tables.MessageDeliveryTest");
+        String test = bug.test.equals(GOING_BACK) ? "GoingBackTest" : "MessageDeliveryTest";
+        PatchedTestRun run = new PatchedTestRun("tests", "io.quorate.tests.tables." + test);
         assertThat(run.failureOf(bug.test, bug.patch, directory)).containsPattern("Assertion(Failed)?Error");
     }
 

@@ -269,11 +269,15 @@ class JsonCallsTest {
             assertThat(await(TableService.of(List.of(client(shard))).describe()).operations())
                     .extracting(CallQuery.Operation::name)
                     .containsExactly("Letters", "Post");
-            assertThat(commands.json(new Messages.Deliver(Bytes.EMPTY, List.of(message)).encode()))
+            assertThat(commands.json(
+                            new Messages.Deliver(Bytes.EMPTY, List.of(message), Optional.empty(), Optional.empty())
+                                    .encode()))
                     .contains(
                             "{'quorate.Deliver':{'messages':[{'Arrive':{'to':'ann','from':'bob','text':'hi','urgent':true}}]}}"
                                     .replace('\'', '"'));
-            assertThat(commands.json(new Messages.Settle(List.of(message.id()), List.of(), true).encode())
+            assertThat(commands.json(new Messages.Settle(
+                                            List.of(message.id()), List.of(), true, List.of(), List.of(), false)
+                                    .encode())
                             .orElseThrow())
                     .startsWith("{\"quorate.Settle\":{\"handled\":[{\"revision\":\"3\"");
         }

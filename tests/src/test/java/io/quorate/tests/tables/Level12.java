@@ -2,6 +2,7 @@ package io.quorate.tests.tables;
 
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.route.MessageSender;
 import io.quorate.wal.log.VersionSupport;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -13,10 +14,14 @@ final class Level12 {
 
     static Application of(Application application) {
         return (Application) Proxy.newProxyInstance(
-                Application.class.getClassLoader(), new Class<?>[] {Application.class}, (proxy, method, args) -> {
+                Application.class.getClassLoader(),
+                new Class<?>[] {Application.class, MessageSender.class},
+                (proxy, method, args) -> {
                     for (int i = 0; args != null && i < args.length; i++) {
                         if (args[i] instanceof StateTransaction transaction) {
                             args[i] = of(transaction);
+                        } else if (args[i] instanceof MessageSender.Network network) {
+                            args[i] = of(network);
                         }
                     }
                     return invoke(application, method, args);
@@ -30,6 +35,13 @@ final class Level12 {
                 (proxy, method, args) -> method.getName().equals("featureLevel")
                         ? VersionSupport.OUTCOMES
                         : invoke(transaction, method, args));
+    }
+
+    private static Object of(MessageSender.Network network) {
+        return Proxy.newProxyInstance(
+                Application.class.getClassLoader(),
+                new Class<?>[] {MessageSender.Network.class},
+                (proxy, method, args) -> method.getName().equals("counts") ? false : invoke(network, method, args));
     }
 
     private static Object invoke(Object target, Method method, Object[] args) throws Throwable {

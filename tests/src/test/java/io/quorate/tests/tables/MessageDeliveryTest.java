@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.TableClient;
+import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.RouteAudit;
 import io.quorate.tables.wire.Messages;
 import io.quorate.tests.kit.ShardDriver;
 import io.quorate.tests.tables.Mail.Letter;
@@ -47,6 +49,7 @@ class MessageDeliveryTest {
         final List<Runnable> underWay = new ArrayList<>();
         final Map<String, List<String>> sent = new TreeMap<>();
         int maxEntryBytes = Integer.MAX_VALUE;
+        boolean counts = true;
         long nowMillis;
 
         World(long seed) {
@@ -54,7 +57,7 @@ class MessageDeliveryTest {
         }
 
         /** One courier, whose route may be outdated, and whose shard may have another leader by now. */
-        final class Link implements MessageSender.Network {
+        final class Link extends OneLogNetwork {
             final ShardId shard;
             final MessageSender.Courier courier;
             Route route;
@@ -100,6 +103,25 @@ class MessageDeliveryTest {
                     underWay.add(() -> outcome.complete(new AppendOutcome.Indeterminate("it has timed out")));
                 }
                 return outcome;
+            }
+
+            @Override
+            public CompletableFuture<QueryResult> query(ShardId peer, Bytes query) {
+                CompletableFuture<QueryResult> answer = new CompletableFuture<>();
+                underWay.add(() -> {
+                    if (serving.containsKey(peer)) {
+                        answer.complete(new QueryResult(
+                                new Lsn(nowMillis), serving.get(peer).query(query)));
+                    } else {
+                        answer.completeExceptionally(new IllegalStateException("it was split"));
+                    }
+                });
+                return answer;
+            }
+
+            @Override
+            public boolean counts() {
+                return counts;
             }
         }
 
@@ -183,6 +205,11 @@ class MessageDeliveryTest {
                         .add(letter.text());
             }
             assertThat(received).as(what).isEqualTo(sent);
+            Map<ShardId, Ledger> ledgers = new LinkedHashMap<>();
+            serving.forEach((name, shard) -> ledgers.put(name, Ledger.decode(shard.query(Ledger.query()))));
+            assertThat(ledgers.values()).as(what).flatMap(Ledger::losses).isEmpty();
+            assertThat(RouteAudit.of(ledgers)).as(what).isEmpty();
+            links.forEach(link -> assertThat(link.reported).as(what).isEmpty());
         }
 
         @Override
@@ -195,8 +222,9 @@ class MessageDeliveryTest {
     void eachMessageIsAppliedOnceAndInTheOrderOfItsPair() {
         for (long seed = 0; seed < Long.getLong("quorate.seeds", 25); seed++) {
             try (World world = new World(seed)) {
-                world.maxEntryBytes = seed % 4 == 0 ? 400 : Integer.MAX_VALUE;
+                world.maxEntryBytes = seed % 4 == 0 ? 700 : Integer.MAX_VALUE;
                 for (int i = 0; i < 600; i++) {
+                    world.counts = seed % 3 != 0 || i > 300; // as after an upgrade
                     world.act();
                 }
                 world.drain(new HashRing(world.arcs), List.copyOf(world.serving.keySet()));
@@ -206,7 +234,7 @@ class MessageDeliveryTest {
     }
 
     @Test
-    void whatIsRememberedGrowsNeitherWithTheMessagesNorWithTheKeys() {
+    void whatOutlastsTheJournalsGrowsNeitherWithTheMessagesNorWithTheKeys() {
         try (World world = new World(1)) {
             world.split(world.root.shard());
             for (int i = 0; i < 300; i++) {
@@ -216,10 +244,12 @@ class MessageDeliveryTest {
                 }
             }
             world.check("all");
+            Bytes forgetAll = new Messages.Forget(0, 0, List.of(), 0).encode();
+            world.serving.values().forEach(shard -> shard.apply(forgetAll));
             long rows = world.serving.values().stream()
                     .mapToLong(shard -> shard.state().size())
                     .sum();
-            assertThat(rows - 2 * 300).as("all but the letters and their index").isLessThanOrEqualTo(2 * 6);
+            assertThat(rows - 2 * 300).as("all but the letters and their index").isLessThanOrEqualTo(2 * 11);
         }
     }
 
@@ -248,10 +278,12 @@ class MessageDeliveryTest {
 
     private static void deliver(ShardDriver sender, ShardDriver receiver) {
         Bytes keys = OwnedKeys.ALL.encode();
-        Bytes query = new Messages.Collect(List.of(new Messages.Cursor(keys, Messages.Id.NONE, 1000))).encode();
+        Bytes query = new Messages.Collect(
+                        List.of(new Messages.Cursor(keys, Messages.Id.NONE, 1000, 10, Optional.empty())))
+                .encode();
         Messages.Batch batch =
                 Messages.Collected.CODEC.decode(sender.query(query)).batches().get(0);
-        receiver.apply(new Messages.Deliver(keys, batch.messages()).encode());
+        receiver.apply(new Messages.Deliver(keys, batch.messages(), Optional.empty(), Optional.empty()).encode());
     }
 
     @Test

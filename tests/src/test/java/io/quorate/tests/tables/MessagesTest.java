@@ -205,25 +205,44 @@ class MessagesTest {
 
     /** Replicas of different releases must store the same. Never change these bytes. */
     @Test
-    void theQueueTheMarksAndARefusedMessageKeepTheirBytes() {
-        List<ShardDriver> halves = root.splitAt("m");
-        halves.get(0).upgrade(2);
-        post("zoe", "a", "spam");
-        post("a", "z", "urgent");
-        root.deliverMessages();
-
-        String stored = halves.get(0).state().entrySet().stream()
-                .filter(row -> !row.getKey().utf8().matches("(?s).*(head|catalog).*"))
-                .map(row -> hex(row.getKey()) + " " + hex(row.getValue()) + "\n")
-                .collect(Collectors.joining());
-        assertThat(stored).isEqualTo("""
+    void theQueueTheMarksAndARefusedMessageKeepTheirBytesAtLevel12() {
+        try (ShardDriver old = ShardDriver.of(() -> Level12.of(new Mail()), 1)) {
+            assertThat(storedAfterSomeMessages(old)).isEqualTo("""
                 14026d6573736167657300 305bb81396e6cfe2296df9189632cccc421b062a99ba0c60001501152f27
-                14027265667573616c73000261001508 026e6f207370616d2c20706c6561736500027370616d00
                 14027374616c6c656400 05010102020c6d61696c2d6202040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff020000
-                15020272656675736564206d65737361676573000261001508 1a01941f297c00010241727269766500ff026100ff027a6f6500ff027370616d00ff00
+                15020272656675736564206d65737361676573000261001508 1a01941f297c00010241727269766500ff026100ff027a6f6500ff027370616d00ff00026e6f207370616d2c20706c6561736500027370616d00
                 1504150614 305bb81396e6cfe2296df9189632cccc421a01941f297c000241727269766500027a0002610002757267656e740027
                 150530486445ba029ba51f2ec9157f6f87a9d3 0505010102020c6d61696c2d6102040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff0200051504001a01941f297c000000
                 """);
+        }
+    }
+
+    @Test
+    void theCountsAndTheJournalsKeepTheirBytes() {
+        assertThat(storedAfterSomeMessages(root)).isEqualTo("""
+                14026d6573736167657300 305bb81396e6cfe2296df9189632cccc421b062a99ba0c60001501153527051a01941f297c000515060000050502506f737400150115350000
+                14027265667573616c73000261001509 026e6f207370616d2c20706c6561736500027370616d00
+                14027374616c6c656400 05010102020c6d61696c2d6202040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff020000
+                15020272656675736564206d65737361676573000261001509 1a01941f297c00010241727269766500ff026100ff027a6f6500ff027370616d00ff00
+                1504150614 02506f737400305bb81396e6cfe2296df9189632cccc421a01941f297c000241727269766500027a0002610002757267656e740027
+                150530486445ba029ba51f2ec9157f6f87a9d3 0505010102020c6d61696c2d6102040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff0200051504001a01941f297c00053000000000000000000000000000000001026d61696c2d620015060015010161000000
+                1506026a6f75726e616c00026170706c69656400 141501158a1a01941f297c00
+                1506026c6f6700 3000000000000000000000000000000001
+                15060272656675736564000241727269766500 024172726976650015011516
+                1507026170706c6965640014 053000000000000000000000000000000001026d61696c2d6200150600010102020c6d61696c2d6102040c6d61696c2d610c6d61696c2d6200ff0400ff026d00ff026d00ff02001a01941f297c00050530486445ba029ba51f2ec9157f6f87a9d3051504001a01941f297c00010241727269766500ff026100ff027a6f6500ff027370616d00ff000000
+                """);
+    }
+
+    private static String storedAfterSomeMessages(ShardDriver parent) {
+        List<ShardDriver> halves = parent.splitAt("m");
+        halves.get(0).upgrade(2);
+        halves.get(1).apply(Mail.SCHEMA.encode(new Post("zoe", "a", List.of("spam"))));
+        halves.get(0).apply(Mail.SCHEMA.encode(new Post("a", "z", List.of("urgent"))));
+        parent.deliverMessages();
+        return halves.get(0).state().entrySet().stream()
+                .filter(row -> !row.getKey().utf8().matches("(?s).*(head|catalog).*"))
+                .map(row -> hex(row.getKey()) + " " + hex(row.getValue()) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String hex(Bytes bytes) {

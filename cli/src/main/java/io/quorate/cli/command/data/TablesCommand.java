@@ -53,7 +53,8 @@ import picocli.CommandLine.Spec;
             TablesCommand.Export.class,
             TablesCommand.Import.class,
             TablesCallCommand.class,
-            TablesRefusedCommand.class
+            TablesRefusedCommand.class,
+            TablesLostCommand.class
         })
 public final class TablesCommand extends CommandGroup {
     /** Finds a route or a shard. */

@@ -1,21 +1,25 @@
 package io.quorate.statemachine.route;
 
+import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.CorruptFormatException;
+import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.OwnedKeys;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /** An application whose state holds commands for other shards of its route, as one of tables does. Its leader, or the test kit, runs a courier. */
 public interface MessageSender {
-    /** How a courier reaches the shards. No method blocks, and the host takes another step after a future has completed. */
+    /** How a courier reaches the shards. No method blocks, and the host takes another step after a future has completed. Any thread may call those that return one. */
     interface Network {
         /**
          * Returns the {@linkplain MessageSender#decodeKeys encoded keys} of each shard that the sender can reach; empty while that is unknown.
@@ -31,6 +35,23 @@ public interface MessageSender {
         CompletableFuture<QueryResult> read(Bytes query);
 
         CompletableFuture<AppendOutcome> append(ShardId shard, Bytes command);
+
+        /** Asks a shard linearizably. */
+        CompletableFuture<QueryResult> query(ShardId shard, Bytes query);
+
+        /** Returns true if the sender has feature level 13, from which shards count and keep their messages. */
+        boolean counts();
+
+        long wallClockMillis();
+
+        /** Returns the id of the first timeline of a shard's log; empty if the shard is below feature level 13. */
+        CompletableFuture<Optional<UUID>> logOf(ShardId shard);
+
+        /** Returns the last entry that all standbys of a shard have; empty if it has none. */
+        CompletableFuture<Optional<Lsn>> confirmedByStandbys(ShardId shard);
+
+        /** Makes a possible loss known to the operator. A repeat changes nothing. */
+        CompletableFuture<Void> reportLoss(UUID id, String description);
     }
 
     /** Delivers the messages of one shard. Any number of couriers may run for it, and each may be dropped at any time. Not thread-safe. */
@@ -54,9 +75,24 @@ public interface MessageSender {
 
         /** Describes what keeps messages from each receiver that does not take them. */
         List<String> obstacles();
+
+        /** Names the requests that have sent most of the pending messages, or whose handlers are slow. */
+        List<String> causes();
+
+        /** Returns the names of the requests of which the shard keeps refused messages, the most frequent first. */
+        List<String> refusedRequests();
     }
 
+    /** Is called in place of {@code apply} for an entry that an operator has skipped, from feature level 13 on. It runs no handler. */
+    void skipped(LogEntry entry, StateTransaction transaction);
+
     Courier courier(ShardId sender, Network network);
+
+    /** Returns the id of the possible loss that reports a loss of messages. */
+    static String lossId(UUID loss) {
+        return "messages-"
+                + HexFormat.of().toHexDigits(loss.getMostSignificantBits()).substring(4);
+    }
 
     /**
      * Returns the test for the keys of a receiver. Their encoding may be logged and stored.

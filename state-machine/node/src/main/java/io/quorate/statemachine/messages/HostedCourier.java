@@ -1,6 +1,7 @@
 package io.quorate.statemachine.messages;
 
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.client.ReadPreference;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.QueryResult;
 import io.quorate.statemachine.route.MessageSender;
@@ -11,11 +12,13 @@ import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.FencingToken;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.log.ReadConsistency;
+import io.quorate.wal.log.VersionSupport;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -30,23 +33,27 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     private final ShardId shard;
     private final Supplier<QuorateClient> client;
     private final Destinations destinations;
+    private final PeerFacts peers;
     private final Runnable wake;
     private final MessageSender sender;
     private MessageSender.Courier courier;
     private boolean hasPending;
+    private boolean counts;
     private volatile long publishedLsn;
-    private volatile List<String> obstacles = List.of();
+    private volatile MessageFindings.Reasons reasons = new MessageFindings.Reasons(List.of(), List.of(), List.of());
 
     HostedCourier(
             HostedShard replica,
             MessageSender sender,
             Supplier<QuorateClient> client,
             KnownRoutes routes,
+            PeerFacts peers,
             Runnable wake) {
         this.replica = replica;
         this.shard = replica.descriptor().shard();
         this.client = client;
         this.destinations = new Destinations(shard, routes);
+        this.peers = peers;
         this.wake = wake;
         this.sender = sender;
         this.courier = sender.courier(shard, this);
@@ -59,11 +66,12 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     /** Returns the pause in milliseconds until the next step. */
     long step() {
         hasPending = false;
+        counts = counts || replica.status().versions().featureLevel() >= VersionSupport.SERVICES;
         Lsn applied = new Lsn(Math.max(publishedLsn, replica.status().applied().value()));
         long pauseMillis = courier.step(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), applied);
         List<String> now = new ArrayList<>(courier.obstacles());
         destinations.problem(!now.isEmpty()).ifPresent(now::add);
-        obstacles = now;
+        reasons = new MessageFindings.Reasons(now, courier.causes(), courier.refusedRequests());
         return hasPending ? Math.min(pauseMillis, ROUTE_CHECK_MILLIS) : pauseMillis;
     }
 
@@ -71,8 +79,8 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
         return courier.hasSent();
     }
 
-    List<String> obstacles() {
-        return obstacles;
+    MessageFindings.Reasons reasons() {
+        return reasons;
     }
 
     @Override
@@ -97,6 +105,37 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
     @Override
     public CompletableFuture<AppendOutcome> append(ShardId receiver, Bytes command) {
         return waking(client.get().shard(receiver).append(command, TIMEOUT));
+    }
+
+    @Override
+    public CompletableFuture<QueryResult> query(ShardId peer, Bytes query) {
+        return waking(
+                client.get().shard(peer).query(query, ReadConsistency.LINEARIZABLE, ReadPreference.PRIMARY, TIMEOUT));
+    }
+
+    @Override
+    public boolean counts() {
+        return counts;
+    }
+
+    @Override
+    public long wallClockMillis() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public CompletableFuture<Optional<UUID>> logOf(ShardId peer) {
+        return waking(peers.logOf(peer));
+    }
+
+    @Override
+    public CompletableFuture<Optional<Lsn>> confirmedByStandbys(ShardId peer) {
+        return waking(peers.confirmedByStandbys(peer));
+    }
+
+    @Override
+    public CompletableFuture<Void> reportLoss(UUID id, String description) {
+        return waking(peers.reportLoss(shard, id, description));
     }
 
     private <T> CompletableFuture<T> waking(CompletableFuture<T> future) {

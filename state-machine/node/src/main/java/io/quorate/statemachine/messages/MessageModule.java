@@ -71,6 +71,7 @@ public final class MessageModule implements NodeModule {
     private final class Serving {
         final ModuleContext node;
         final ScheduledThreadPoolExecutor timer;
+        final PeerFacts peers;
         final Map<HostedShard, Task> tasks = new ConcurrentHashMap<>();
         final KnownRoutes routes =
                 new KnownRoutes(this::client, () -> tasks.values().forEach(Task::wake));
@@ -80,6 +81,7 @@ public final class MessageModule implements NodeModule {
         Serving(ModuleContext node) {
             this.node = node;
             this.timer = node.threads().timer(node.self().node() + "-messages", Stop.FINISH);
+            this.peers = new PeerFacts(node);
             timer.setRemoveOnCancelPolicy(true);
         }
 
@@ -106,8 +108,7 @@ public final class MessageModule implements NodeModule {
             return tasks.values().stream()
                     .flatMap(task -> task.replica.shipping().inspection().stream()
                             .flatMap(report ->
-                                    MessageFindings.of(
-                                            task.shard, report.messages(), task.courier.obstacles(), nowMillis)
+                                    MessageFindings.of(task.shard, report.messages(), task.courier.reasons(), nowMillis)
                                             .stream()))
                     .toList();
         }
@@ -135,7 +136,8 @@ public final class MessageModule implements NodeModule {
             this.replica = replica;
             this.shard = replica.descriptor().shard();
             this.epoch = replica.status().epoch();
-            this.courier = new HostedCourier(replica, sender, serving::client, serving.routes, this::wake);
+            this.courier =
+                    new HostedCourier(replica, sender, serving::client, serving.routes, serving.peers, this::wake);
         }
 
         /** Any thread may call this. */

@@ -4,6 +4,11 @@ import io.quorate.statemachine.app.Inspectable.MessageCounts;
 import io.quorate.tables.codec.Codecs;
 import io.quorate.tables.codec.TupleCodec;
 import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.wire.Counts.Load;
+import io.quorate.tables.wire.Counts.OriginMarks;
+import io.quorate.tables.wire.Counts.Peer;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.wal.log.Bytes;
 import java.util.Comparator;
 import java.util.List;
@@ -32,6 +37,9 @@ public final class Messages {
         }
     }
 
+    /** Marks the requests that are queries. */
+    public interface Query {}
+
     /** Returns empty for the bytes of any other request. */
     public static Optional<Request> decode(Bytes request) {
         return request.startsWith(START)
@@ -58,56 +66,165 @@ public final class Messages {
     }
 
     /** @param origin names the history that has sent it, within which ids rise and wall-clock times do not fall */
-    public record Message(UUID origin, Id id, long sentMillis, Bytes request) {}
+    public record Message(UUID origin, Id id, long sentMillis, Bytes request) {
+        public static final TupleCodec<Message> CODEC = Codecs.NEWEST.of(Message.class);
+    }
 
     /**
      * A command that applies messages in order, and is answered with a {@link Receipt}. Each earlier message of the sender for these keys
      * must have been handled.
+     *
+     * @param sender present if both shards count, which needs feature level 13
+     * @param before the previous message for these keys; a receiver that lacks it takes none
      */
-    public record Deliver(Bytes keys, List<Message> messages) implements Request {}
+    public record Deliver(Bytes keys, List<Message> messages, Optional<Peer> sender, Optional<Tally> before)
+            implements Request {}
 
     /**
      * How many of the first messages are applied or kept as refused, now or earlier.
      *
      * @param obstacle why the next one must wait
      * @param congested true if it waits only until the receiver's own messages are delivered
+     * @param cause given only to a sender that counts
      */
-    public record Receipt(int handled, Optional<String> obstacle, boolean congested) {
+    public record Receipt(int handled, Optional<String> obstacle, boolean congested, Optional<Cause> cause) {
         public static final TupleCodec<Receipt> CODEC = Codecs.NEWEST.of(Receipt.class);
     }
 
+    /** The obstacles that a courier acts on. */
+    public enum Cause {
+        /** The receiver has gone back, and lacks earlier messages. */
+        GAP,
+        /** A backup holds the receiver for a moment. */
+        HELD,
+        /** The handler finds no room for its own messages, although no receiver of those is stalled. */
+        JAM
+    }
+
     /**
-     * A command that deletes handled messages at their sender.
+     * A command that takes handled messages out of their sender's queue. The fields after {@code routed} need feature level 13.
      *
+     * @param handled those of receivers that do not count; they are deleted
      * @param stalled the keys of each receiver that takes none
      * @param routed true if the sender is one of several shards of a route
+     * @param confirmed those of receivers that count; they are kept in the journal
+     * @param jammed true if the sender's messages wait in a cycle of full queues
      */
-    public record Settle(List<Id> handled, List<Bytes> stalled, boolean routed) implements Request {}
+    public record Settle(
+            List<Id> handled,
+            List<Bytes> stalled,
+            boolean routed,
+            List<Confirmed> confirmed,
+            List<Blocked> blocked,
+            boolean jammed)
+            implements Request {}
+
+    /** The messages of one batch that its receiver has handled. */
+    public record Confirmed(Peer receiver, Bytes keys, List<Id> ids) {}
+
+    /** The receiver of some keys keeps too many refused messages of one request. */
+    public record Blocked(Bytes keys, String request) {}
 
     /** A query for the next messages of some receivers, which is answered with {@link Collected}. */
-    public record Collect(List<Cursor> cursors) implements Request {}
-
-    /** @param maxBytes of one batch, which has at least one message if any is found */
-    public record Cursor(Bytes keys, Id after, int maxBytes) {}
+    public record Collect(List<Cursor> cursors) implements Request, Query {}
 
     /**
+     * @param maxBytes of one batch, which has at least one message if any is found
+     * @param receiver its log, if it counts
+     */
+    public record Cursor(Bytes keys, Id after, int maxBytes, int maxMessages, Optional<UUID> receiver) {}
+
+    /** The receivers that get no more messages, as the last {@link Settle} has said. */
+    public record Limits(List<Bytes> stalled, List<Blocked> blocked) {
+        public static final Limits NONE = new Limits(List.of(), List.of());
+        public static final TupleCodec<Limits> CODEC = Codecs.NEWEST.of(Limits.class);
+    }
+
+    /**
+     * @param inUse true if the shard declares messages, or has ever sent or received one
      * @param routed true if any {@link Settle} has said so
+     * @param rewinds changes when messages have returned to the queue, perhaps before a cursor
      * @param batches one for each cursor, or none if no message is pending
      */
-    public record Collected(boolean hasSent, boolean routed, long pending, List<Batch> batches) {
+    public record Collected(
+            boolean hasSent,
+            boolean inUse,
+            boolean routed,
+            long pending,
+            long rewinds,
+            Limits limits,
+            List<Load> loads,
+            List<Batch> batches) {
         public static final TupleCodec<Collected> CODEC = Codecs.NEWEST.of(Collected.class);
     }
 
-    /** All messages for a cursor's keys up to {@code last}, and whether the queue goes on after that. */
-    public record Batch(List<Message> messages, Id last, boolean more) {}
+    /**
+     * All messages for a cursor's keys up to {@code last}, and whether the queue goes on after that.
+     *
+     * @param settled the last message for these keys that has left the queue
+     */
+    public record Batch(List<Message> messages, Id last, boolean more, Optional<Tally> settled) {}
+
+    /** A query for the shard's {@code Ledger}. */
+    public record ReadLedger() implements Request, Query {}
+
+    /** A query for the pending messages. It is answered with a {@link Reserved.RawPage} of their requests. */
+    public record ReadPending(Optional<Bytes> after) implements Request, Query {}
+
+    /** A query for the messages of a loss. It is answered with a {@link Reserved.RawPage} of {@link Message}. */
+    public record ReadLost(UUID loss, Optional<Bytes> after) implements Request, Query {}
+
+    /** A command that tells a shard the id of its log, unless it has one. It answers with the shard's {@code Ledger}. */
+    public record Introduce(UUID log) implements Request {}
+
+    /**
+     * A command that returns to the queue what a receiver with these marks has lost. It reads a part of the journal, and answers with the
+     * row at which the next step begins. After the last step, the answer is empty.
+     */
+    public record Rewind(Peer receiver, Bytes keys, List<OriginMarks> marks, String sender, long fromRow)
+            implements Request {}
+
+    /** A command that tells a receiver that the messages of an origin in {@code (after, upTo]} are undone. There are at most {@code count}. */
+    public record Disown(UUID origin, Position after, Position upTo, String sender, String receiver, long count)
+            implements Request {}
+
+    /** A command that takes the next step with a loss. It answers with the loss, or with nothing if that is gone. */
+    public record AdvanceLoss(UUID loss, LossStep step) implements Request {}
+
+    /** What becomes of a loss, in this order. */
+    public enum LossStep {
+        LIST,
+        REPORT,
+        DISCARD
+    }
+
+    /**
+     * A command that deletes old rows of the journals, and answers with true if more are due.
+     *
+     * @param keepBytes a row goes if its journal is larger than this, or if it is older than {@code keepMillis}
+     * @param standbys the entries up to which the standbys of these peers have their logs; a row that they may need stays
+     * @param maxBytes a row goes in any case if its journal is larger than this
+     */
+    public record Forget(long keepBytes, long keepMillis, List<Standbys> standbys, long maxBytes) implements Request {
+        public static final TupleCodec<Boolean> ANSWER = Codecs.NEWEST.of(Boolean.class);
+    }
+
+    /** The last entry that all standbys of a shard have. */
+    public record Standbys(String shard, long lsn) {}
+
+    /** A command after which the shard applies no message for some time, at most a minute, or until the {@link Release}. A repeat renews it. */
+    public record Hold(UUID id, long millis) implements Request {}
+
+    /** A command that ends a {@link Hold}. */
+    public record Release(UUID id) implements Request {}
 
     /** A query that is answered with {@link MessageCounts}. */
-    public record Count() implements Request {
+    public record Count() implements Request, Query {
         public static final TupleCodec<MessageCounts> ANSWER = Codecs.NEWEST.of(MessageCounts.class);
     }
 
     /** A query for the refused messages that the shard owns. It is answered with a {@link Reserved.RawPage} of {@link Refused}. */
-    public record ReadRefused(Optional<Bytes> after) implements Request {}
+    public record ReadRefused(Optional<Bytes> after) implements Request, Query {}
 
     /** A message that its handler has refused, as its receiver keeps it. */
     public record Refused(long atMillis, Bytes request, String reason, Optional<String> code) {

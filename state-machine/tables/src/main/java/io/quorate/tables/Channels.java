@@ -1,0 +1,148 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.statemachine.route.MessageSender;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.messages.Marks;
+import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.wire.Counts.Channel;
+import io.quorate.tables.wire.Counts.Peer;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages.Confirmed;
+import io.quorate.tables.wire.Messages.Message;
+import io.quorate.tables.wire.Messages.Rewind;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+
+/** A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. */
+final class Channels {
+    private Channels() {}
+
+    private static Bytes key(UUID log, Bytes keys) {
+        return new TupleWriter().raw(LedgerKeys.CHANNELS).uuid(log).bytes(keys).toBytes();
+    }
+
+    private static Channel of(StateView view, Peer receiver, Bytes keys) {
+        return view.get(key(receiver.log(), keys))
+                .map(Channel.CODEC::decode)
+                .orElse(new Channel(receiver, keys, List.of(), List.of()));
+    }
+
+    private static void store(StateTransaction transaction, Channel channel) {
+        transaction.put(key(channel.receiver().log(), channel.keys()), Channel.CODEC.encode(channel));
+    }
+
+    /** Counts and keeps messages that have left the queue. */
+    static void confirm(Confirmed batch, List<Message> messages, LogEntry entry, StateTransaction transaction) {
+        if (!messages.isEmpty()) {
+            Channel old = of(transaction, batch.receiver(), batch.keys());
+            store(
+                    transaction,
+                    new Channel(batch.receiver(), old.keys(), plus(old.delivered(), messages), old.forgotten()));
+            MessageJournal.SENT.append(
+                    transaction,
+                    new MessageJournal.Row(
+                            batch.receiver(), batch.keys(), transaction.wallClockMillis(entry), messages));
+        }
+    }
+
+    /** Counts the messages of a row that has left the journal. */
+    static void forget(MessageJournal.Row row, StateTransaction transaction) {
+        Channel old = of(transaction, row.peer(), row.keys());
+        store(
+                transaction,
+                new Channel(old.receiver(), old.keys(), old.delivered(), plus(old.forgotten(), row.messages())));
+    }
+
+    static List<Tally> plus(List<Tally> tallies, List<Message> messages) {
+        Map<UUID, Tally> sums = new LinkedHashMap<>();
+        tallies.forEach(tally -> sums.put(tally.origin(), tally));
+        int first = 0;
+        for (int i = 0; i < messages.size(); i++) {
+            Message last = messages.get(i);
+            if (i + 1 == messages.size() || !messages.get(i + 1).origin().equals(last.origin())) {
+                sums.merge(last.origin(), tallyOf(last, i + 1 - first), Channels::sum);
+                first = i + 1;
+            }
+        }
+        return List.copyOf(sums.values());
+    }
+
+    static Tally tallyOf(Message last, long count) {
+        return new Tally(last.origin(), Position.of(last), Handler.routingKeyOf(last.request()), count);
+    }
+
+    private static Tally sum(Tally one, Tally other) {
+        Tally later = one.last().isAfter(other.last()) ? one : other;
+        return new Tally(later.origin(), later.last(), later.routingKey(), one.count() + other.count());
+    }
+
+    /**
+     * Takes one step of a {@link Rewind}, and returns the row at which the next begins. The tallies fall only in the last step, so the
+     * receiver takes no message before all that it lacks are pending again.
+     */
+    static Optional<Long> rewind(Rewind command, LogEntry entry, StateTransaction transaction) {
+        if (QueueHead.of(transaction).isEmpty()) {
+            return Optional.empty();
+        }
+        Marks marks = Marks.of(command.marks());
+        Predicate<Bytes> keys = MessageSender.decodeKeys(command.keys());
+        List<Message> lacking = new ArrayList<>();
+        MessageJournal.Step step = MessageJournal.SENT.read(transaction, command.fromRow());
+        for (MessageJournal.Stored stored : step.rows()) {
+            if (stored.row().peer().log().equals(command.receiver().log())) {
+                List<Message> left = new ArrayList<>();
+                for (Message message : stored.row().messages()) {
+                    Bytes key = Handler.routingKeyOf(message.request());
+                    boolean lacks = keys.test(key) && !marks.reach(message.origin(), Position.of(message), key);
+                    (lacks ? lacking : left).add(message);
+                }
+                if (left.size() < stored.row().messages().size()) {
+                    MessageJournal.SENT.shorten(transaction, stored, left);
+                }
+            }
+        }
+        MessageQueue.restore(transaction, lacking, step.next().isEmpty());
+        if (step.next().isEmpty()) {
+            Ledger.channels(transaction).stream()
+                    .filter(channel ->
+                            channel.receiver().log().equals(command.receiver().log()))
+                    .forEach(channel -> lower(channel, command, marks, entry, transaction));
+        }
+        return step.next();
+    }
+
+    /** Lowers a channel to what its receiver has, and records what the sender has forgotten beyond that. */
+    private static void lower(
+            Channel channel, Rewind command, Marks marks, LogEntry entry, StateTransaction transaction) {
+        Predicate<Tally> lacks = Ledger.concerning(channel, command.keys()).and(tally -> !marks.reach(tally));
+        Function<Tally, Optional<Tally>> had = tally -> marks.tally(tally.origin(), channel.keys());
+        channel.forgotten().stream()
+                .filter(lacks)
+                .forEach(tally -> MessageLosses.missing(command, tally, had.apply(tally), entry, transaction));
+        UnaryOperator<List<Tally>> lowered = tallies -> tallies.stream()
+                .flatMap(tally -> lacks.test(tally) ? had.apply(tally).stream() : Stream.of(tally))
+                .toList();
+        store(
+                transaction,
+                new Channel(
+                        channel.receiver(),
+                        channel.keys(),
+                        lowered.apply(channel.delivered()),
+                        lowered.apply(channel.forgotten())));
+    }
+}

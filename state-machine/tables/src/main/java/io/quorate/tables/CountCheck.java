@@ -1,0 +1,189 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.route.MessageSender.Network;
+import io.quorate.tables.codec.TupleReader;
+import io.quorate.tables.messages.Imbalance;
+import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.messages.Marks;
+import io.quorate.tables.messages.RouteAudit;
+import io.quorate.tables.wire.Counts.Loss;
+import io.quorate.tables.wire.Counts.OriginMarks;
+import io.quorate.tables.wire.Counts.Peer;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages;
+import io.quorate.tables.wire.Messages.AdvanceLoss;
+import io.quorate.tables.wire.Messages.Disown;
+import io.quorate.tables.wire.Messages.Forget;
+import io.quorate.tables.wire.Messages.Introduce;
+import io.quorate.tables.wire.Messages.LossStep;
+import io.quorate.tables.wire.Messages.Rewind;
+import io.quorate.tables.wire.Messages.Standbys;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.Lsn;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+
+/**
+ * Compares a shard's counts with those of its route, and mends or names each difference. Every step is a command that may be repeated, so a
+ * check may stop anywhere, and the next one goes on. It has no state, and its steps run on the threads that complete the network's futures.
+ */
+record CountCheck(ShardId self, Network network) {
+    private static final long KEEP_BYTES = 64L << 20;
+    private static final long KEEP_MILLIS = Duration.ofHours(24).toMillis();
+    /** Rows leave the journals in groups, and not one at each check. */
+    private static final long SLACK_MILLIS = Duration.ofMinutes(1).toMillis();
+
+    private static final long SLACK_BYTES = 1 << 20;
+    private static final long MAX_BYTES = 1L << 30;
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+
+    /** The ledgers of the sender and then of one receiver. That is empty if the receiver is below feature level 13. */
+    record Compared(Ledger own, Optional<Ledger> peer) {}
+
+    /** A step has failed for a reason that an operator can read. */
+    private static final class Obstacle extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Obstacle(String reason) {
+            super(reason);
+        }
+    }
+
+    static String reasonOf(Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    }
+
+    CompletableFuture<Ledger> readOwn() {
+        return network.read(Ledger.query())
+                .thenCompose(answer -> introduced(self, Ledger.decode(answer.value())))
+                .thenApply(own -> own.orElseThrow(() -> new Obstacle(self + " is below feature level 13")));
+    }
+
+    private CompletableFuture<Optional<Ledger>> introduced(ShardId shard, Ledger ledger) {
+        if (ledger.log().isPresent()) {
+            return CompletableFuture.completedFuture(Optional.of(ledger));
+        }
+        return network.logOf(shard)
+                .thenCompose(log -> log.isEmpty()
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : commit(shard, new Introduce(log.get()))
+                                .thenApply(answer -> Optional.of(Ledger.decode(answer))));
+    }
+
+    /** Reads a receiver's ledger, and returns to the queue what that has lost. */
+    CompletableFuture<Compared> compare(Ledger own, ShardId receiver, Bytes keys) {
+        return network.query(receiver, Ledger.query())
+                .thenCompose(answer -> introduced(receiver, Ledger.decode(answer.value())))
+                .exceptionallyCompose(failure -> uncounted(receiver, failure))
+                .thenCompose(peer -> {
+                    List<Tally> delivered = Ledger.deliveredTo(own.channels(), peer.flatMap(Ledger::log), keys);
+                    if (peer.isEmpty() && !delivered.isEmpty()) {
+                        throw new Obstacle(
+                                "it is below feature level 13 again; run 'quorate shards upgrade " + receiver + "'");
+                    } else if (peer.isEmpty()
+                            || delivered.stream().allMatch(Marks.of(peer.get().marks())::reach)) {
+                        return CompletableFuture.completedFuture(new Compared(own, peer));
+                    }
+                    Peer behind = new Peer(peer.get().log().orElseThrow(), receiver.value(), 0);
+                    List<OriginMarks> marks = peer.get().marks().stream()
+                            .filter(of -> own.sent().stream()
+                                    .anyMatch(sent -> sent.origin().equals(of.origin())))
+                            .toList();
+                    return rewind(behind, keys, marks, 0).thenApply(done -> new Compared(own, peer));
+                });
+    }
+
+    /** A leader of release 0.8 refuses the query as malformed, but so does a shard of another application. */
+    private CompletableFuture<Optional<Ledger>> uncounted(ShardId receiver, Throwable failure) {
+        return failure.getCause() instanceof IllegalArgumentException
+                ? network.logOf(receiver)
+                        .thenCompose(log -> log.isEmpty()
+                                ? CompletableFuture.completedFuture(Optional.empty())
+                                : CompletableFuture.failedFuture(failure))
+                : CompletableFuture.failedFuture(failure);
+    }
+
+    private CompletableFuture<Void> rewind(Peer receiver, Bytes keys, List<OriginMarks> marks, long fromRow) {
+        return commit(self, new Rewind(receiver, keys, marks, self.value(), fromRow))
+                .thenCompose(
+                        next -> next.isEmpty() ? DONE : rewind(receiver, keys, marks, new TupleReader(next).integer()));
+    }
+
+    /**
+     * Records the messages that this shard has applied, and whose senders have gone back.
+     *
+     * @param route the ledgers of all shards, each read after {@code own}
+     * @return true if there are any
+     */
+    CompletableFuture<Boolean> audit(Ledger own, Map<ShardId, Ledger> route) {
+        List<Imbalance.Undone> found = RouteAudit.undoneAt(self, own, route);
+        return each(
+                        found,
+                        it -> commit(
+                                self,
+                                new Disown(it.origin(), it.after(), it.upTo(), it.sender(), it.receiver(), it.count())))
+                .thenApply(done -> !found.isEmpty());
+    }
+
+    /** Lists and reports the shard's losses, and only then lets its journals shrink. */
+    CompletableFuture<Void> tidy(Ledger own, Collection<ShardId> peers) {
+        long dueMillis = network.wallClockMillis() - KEEP_MILLIS - SLACK_MILLIS;
+        boolean due = own.journals().stream()
+                .anyMatch(journal -> journal.bytes() > KEEP_BYTES + SLACK_BYTES
+                        || journal.bytes() > 0 && journal.oldestMillis() < dueMillis);
+        return each(own.losses(), this::report)
+                .thenCompose(done -> due ? standbys(peers).thenCompose(this::forget) : DONE);
+    }
+
+    private CompletableFuture<?> report(Loss loss) {
+        if (loss.search().isPresent()) {
+            return commit(self, new AdvanceLoss(loss.id(), LossStep.LIST))
+                    .thenCompose(next -> next.isEmpty()
+                            ? DONE
+                            : report(Loss.CODEC.decode(next)).thenRun(() -> {}));
+        }
+        return loss.reported()
+                ? DONE
+                : network.reportLoss(loss.id(), loss.describe(self.value()))
+                        .thenCompose(done -> commit(self, new AdvanceLoss(loss.id(), LossStep.REPORT)));
+    }
+
+    /** The standbys of a peer that does not answer may lack anything. */
+    private CompletableFuture<List<Standbys>> standbys(Collection<ShardId> peers) {
+        List<CompletableFuture<Optional<Standbys>>> asked = peers.stream()
+                .map(peer -> network.confirmedByStandbys(peer)
+                        .exceptionally(unknown -> Optional.of(Lsn.ZERO))
+                        .thenApply(lsn -> lsn.map(it -> new Standbys(peer.value(), it.value()))))
+                .toList();
+        return each(asked, answer -> answer)
+                .thenApply(done ->
+                        asked.stream().flatMap(answer -> answer.join().stream()).toList());
+    }
+
+    private CompletableFuture<Void> forget(List<Standbys> standbys) {
+        return commit(self, new Forget(KEEP_BYTES, KEEP_MILLIS, standbys, MAX_BYTES))
+                .thenCompose(more -> Forget.ANSWER.decode(more) ? forget(standbys) : DONE);
+    }
+
+    private static <T> CompletableFuture<Void> each(List<T> items, Function<T, CompletableFuture<?>> step) {
+        return CompletableFuture.allOf(items.stream().map(step).toArray(CompletableFuture<?>[]::new));
+    }
+
+    private CompletableFuture<Bytes> commit(ShardId shard, Messages.Request command) {
+        return network.append(shard, command.encode()).thenApply(outcome -> {
+            Lane.failureOf(outcome).ifPresent(reason -> {
+                throw new Obstacle(reason);
+            });
+            return ((AppendOutcome.Committed) outcome).result().value();
+        });
+    }
+}

@@ -1,0 +1,91 @@
+package io.quorate.tables;
+
+import io.quorate.tables.messages.Ledger;
+import io.quorate.tables.wire.Counts.Load;
+import io.quorate.topology.ShardId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Decides when a courier compares counts: with all shards of the route at its start and then periodically, and with one receiver whenever
+ * its lane asks. Nothing tells a shard that an idle peer has gone back, so it has to ask.
+ */
+final class CountRounds {
+    private static final long ROUND_MILLIS = 2000;
+    /** A larger route is compared less often, because the number of queries grows with its square. */
+    private static final int SHARDS_PER_ROUND = 8;
+
+    private final CountCheck check;
+    private long roundAtMillis = Long.MIN_VALUE;
+    private CompletableFuture<?> tidying = CompletableFuture.completedFuture(List.of());
+    private CompletableFuture<Boolean> auditing = CompletableFuture.completedFuture(false);
+    private volatile List<Load> refused = List.of();
+
+    CountRounds(CountCheck check) {
+        this.check = check;
+    }
+
+    boolean isRoundDue(long nowMillis) {
+        return roundDueMillis() <= nowMillis;
+    }
+
+    /** After an audit has found undone messages, the next round lists and reports them at once. */
+    private long roundDueMillis() {
+        return !auditing.isCompletedExceptionally() && auditing.getNow(false) ? Long.MIN_VALUE : roundAtMillis;
+    }
+
+    long dueMillis(List<Lane> lanes) {
+        return Math.min(
+                roundDueMillis(),
+                lanes.stream().mapToLong(Lane::checkDueMillis).min().orElse(Long.MAX_VALUE));
+    }
+
+    /** Starts the checks that are due. */
+    void step(long nowMillis, List<Lane> lanes) {
+        boolean round = isRoundDue(nowMillis);
+        List<Lane> due = lanes.stream()
+                .filter(lane -> round ? !lane.isChecking() : lane.checkDueMillis() <= nowMillis)
+                .toList();
+        if (!round && due.isEmpty()) {
+            return;
+        }
+        CompletableFuture<Ledger> own = check.readOwn();
+        own.thenAccept(ledger -> refused = ledger.refused());
+        Map<ShardId, CompletableFuture<CountCheck.Compared>> compared = new LinkedHashMap<>();
+        for (Lane lane : due) {
+            compared.put(
+                    lane.receiver(), own.thenCompose(ledger -> check.compare(ledger, lane.receiver(), lane.keys())));
+            lane.check(compared.get(lane.receiver()));
+        }
+        if (round) {
+            roundAtMillis = nowMillis + ROUND_MILLIS * (1 + lanes.size() / SHARDS_PER_ROUND);
+            if (tidying.isDone()) {
+                List<ShardId> peers = lanes.stream().map(Lane::receiver).toList();
+                tidying = own.thenCompose(ledger -> check.tidy(ledger, peers));
+            }
+            auditing = !due.isEmpty() && due.size() == lanes.size()
+                    ? audit(own, compared)
+                    : CompletableFuture.completedFuture(false);
+        }
+    }
+
+    /** Any shard may know the origin of a message, so an audit needs them all. */
+    private CompletableFuture<Boolean> audit(
+            CompletableFuture<Ledger> own, Map<ShardId, CompletableFuture<CountCheck.Compared>> compared) {
+        return CompletableFuture.allOf(compared.values().toArray(CompletableFuture<?>[]::new))
+                .thenCompose(done -> {
+                    Map<ShardId, Ledger> route = new LinkedHashMap<>();
+                    compared.forEach((shard, answer) -> answer.join().peer().ifPresent(peer -> route.put(shard, peer)));
+                    return route.size() == compared.size()
+                            ? check.audit(own.join(), route)
+                            : CompletableFuture.completedFuture(false);
+                });
+    }
+
+    /** Returns the refused messages that the shard kept at the last check. */
+    List<Load> refused() {
+        return refused;
+    }
+}

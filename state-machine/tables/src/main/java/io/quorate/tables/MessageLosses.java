@@ -1,0 +1,132 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.app.StateView;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.LedgerKeys;
+import io.quorate.tables.wire.Counts.Loss;
+import io.quorate.tables.wire.Counts.LossKind;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Search;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages.AdvanceLoss;
+import io.quorate.tables.wire.Messages.Disown;
+import io.quorate.tables.wire.Messages.Message;
+import io.quorate.tables.wire.Messages.ReadLost;
+import io.quorate.tables.wire.Messages.Rewind;
+import io.quorate.tables.wire.Reserved.RawPage;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.LogEntry;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Stores the messages that no delivery can mend, until an operator discards them. */
+final class MessageLosses {
+    private static final int PAGE_ROWS = 256;
+
+    private MessageLosses() {}
+
+    private static Bytes messagesOf(UUID loss) {
+        return LedgerKeys.of(StoreKeys.start(StoreKeys.LOST), loss);
+    }
+
+    private static Optional<Loss> store(StateTransaction transaction, Loss loss) {
+        transaction.put(LedgerKeys.of(LedgerKeys.LOSSES, loss.id()), Loss.CODEC.encode(loss));
+        return Optional.of(loss);
+    }
+
+    private static UUID newId(UUID origin, Position last, LogEntry entry, StateTransaction transaction) {
+        return MessageQueue.idOf(new TupleWriter()
+                .uuid(origin)
+                .raw(Position.CODEC.encode(last))
+                .integer(transaction.revisionOf(entry))
+                .integer(transaction.timelineOf(entry)));
+    }
+
+    /** Records that a receiver has only some, or none, of the messages that the sender has forgotten. */
+    static void missing(
+            Rewind found, Tally forgotten, Optional<Tally> had, LogEntry entry, StateTransaction transaction) {
+        store(
+                transaction,
+                new Loss(
+                        newId(forgotten.origin(), forgotten.last(), entry, transaction),
+                        LossKind.MISSING,
+                        found.sender(),
+                        found.receiver().shard(),
+                        Math.max(1, forgotten.count() - had.map(Tally::count).orElse(0L)),
+                        0,
+                        transaction.wallClockMillis(entry),
+                        had.map(tally -> tally.last().sentMillis()).orElse(0L),
+                        forgotten.last().sentMillis(),
+                        Optional.empty(),
+                        false));
+    }
+
+    /** Records undone messages. Later steps list them. */
+    static void undone(Disown found, LogEntry entry, StateTransaction transaction) {
+        long forgottenMillis = MessageJournal.APPLIED.head(transaction).forgottenMillis();
+        boolean allKept =
+                forgottenMillis == 0 || forgottenMillis < found.after().sentMillis();
+        store(
+                transaction,
+                new Loss(
+                        newId(found.origin(), found.upTo(), entry, transaction),
+                        LossKind.UNDONE,
+                        found.sender(),
+                        found.receiver(),
+                        allKept ? 0 : found.count(),
+                        0,
+                        transaction.wallClockMillis(entry),
+                        found.after().sentMillis(),
+                        found.upTo().sentMillis(),
+                        Optional.of(new Search(found.origin(), found.after(), found.upTo(), 0)),
+                        false));
+    }
+
+    /** Returns the loss after the step, unless it is gone. */
+    static Optional<Loss> advance(AdvanceLoss command, StateTransaction transaction) {
+        return transaction
+                .get(LedgerKeys.of(LedgerKeys.LOSSES, command.loss()))
+                .map(Loss.CODEC::decode)
+                .flatMap(loss -> switch (command.step()) {
+                    case LIST -> loss.search().isPresent() ? list(loss, transaction) : Optional.of(loss);
+                    case REPORT -> store(transaction, loss.with(loss.count(), loss.listed(), loss.search(), true));
+                    case DISCARD -> discard(loss, transaction);
+                });
+    }
+
+    private static Optional<Loss> list(Loss loss, StateTransaction transaction) {
+        Search search = loss.search().orElseThrow();
+        MessageJournal.Step step = MessageJournal.APPLIED.read(transaction, search.nextRow());
+        List<Message> found = step.rows().stream()
+                .flatMap(stored -> stored.row().messages().stream())
+                .filter(message -> message.origin().equals(search.origin())
+                        && Position.of(message).isAfter(search.after())
+                        && !Position.of(message).isAfter(search.upTo())
+                        && transaction.owns(Handler.routingKeyOf(message.request())))
+                .toList();
+        for (Message message : found) {
+            transaction.put(
+                    StoreKeys.join(messagesOf(loss.id()), Position.CODEC.encode(Position.of(message))),
+                    Message.CODEC.encode(message));
+        }
+        long listed = loss.listed() + found.size();
+        long count = Math.max(loss.count(), listed);
+        Optional<Search> rest = step.next().map(row -> new Search(search.origin(), search.after(), search.upTo(), row));
+        // A half finds none if the messages were for the other half's keys.
+        return count == 0 && rest.isEmpty()
+                ? discard(loss, transaction)
+                : store(transaction, loss.with(count, listed, rest, false));
+    }
+
+    private static Optional<Loss> discard(Loss loss, StateTransaction transaction) {
+        transaction.delete(LedgerKeys.of(LedgerKeys.LOSSES, loss.id()));
+        transaction.deletePrefix(messagesOf(loss.id()));
+        return Optional.empty();
+    }
+
+    static RawPage page(StateView view, ReadLost query) {
+        return StoreKeys.page(view, messagesOf(query.loss()), query.after(), PAGE_ROWS, row -> row);
+    }
+}

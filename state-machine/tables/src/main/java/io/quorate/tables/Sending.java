@@ -1,0 +1,109 @@
+package io.quorate.tables;
+
+import io.quorate.statemachine.app.StateTransaction;
+import io.quorate.statemachine.route.MessageSender;
+import io.quorate.tables.messages.QueueHead;
+import io.quorate.tables.wire.Counts.Load;
+import io.quorate.tables.wire.Messages.Id;
+import io.quorate.wal.log.Bytes;
+import java.util.Optional;
+
+/**
+ * Adds the messages of one run of a handler to the queue, within its bounds. Each request has a bound of its own, so one that floods the
+ * queue stops no other. The rules decide which commands are refused, so they are part of every apply function and must not change.
+ */
+final class Sending {
+    private static final long MAX_MESSAGES_OF_COMMAND = 1_000_000;
+    private static final long MAX_BYTES_OF_COMMAND = 2 * Load.MAX_BYTES;
+
+    /** Why a message finds no room. */
+    enum Shortage {
+        /** Its receiver takes no messages. */
+        STALLED,
+        /** The sending request has too many pending ones. */
+        FULL,
+        /** Waiting would not help, so a message that wants to send it is refused. */
+        HOPELESS
+    }
+
+    /** A refusal to send. */
+    record Objection(Shortage shortage, String reason) {}
+
+    private final CommandContext context;
+    private final StateTransaction transaction;
+    private Optional<Load> loadBefore = Optional.empty();
+    private int messages;
+    private long bytes;
+
+    Sending(CommandContext context, StateTransaction transaction) {
+        this.context = context;
+        this.transaction = transaction;
+    }
+
+    /**
+     * Stores a message, unless it finds no room.
+     *
+     * @throws Refusal if the command sends more than any queue takes
+     */
+    Optional<Objection> send(String name, Bytes request) {
+        Optional<QueueHead> head = QueueHead.of(transaction);
+        if (loadBefore.isEmpty()) {
+            loadBefore = Optional.of(
+                    head.map(queue -> queue.loadOf(context.request)).orElse(new Load(context.request, 0, 0)));
+        }
+        Optional<Objection> objection = head.flatMap(queue -> MessageQueue.isCounting(transaction)
+                ? objection(queue, name, request)
+                : objectionAtLevel12(queue, request));
+        if (objection.isEmpty()) {
+            Id id = new Id(context.revision(transaction), messages++);
+            bytes += request.length();
+            MessageQueue.add(context.entry, transaction, head, context.request, id, request);
+        }
+        return objection;
+    }
+
+    private Optional<Objection> objectionAtLevel12(QueueHead head, Bytes request) {
+        return isStalled(head, request) || !context.ofMessage && head.total().reaches(2)
+                ? Optional.of(new Objection(
+                        Shortage.STALLED, "the shard has too many undelivered messages; see 'quorate status'"))
+                : Optional.empty();
+    }
+
+    private Optional<Objection> objection(QueueHead head, String name, Bytes request) {
+        if (messages >= MAX_MESSAGES_OF_COMMAND || bytes + request.length() > MAX_BYTES_OF_COMMAND) {
+            throw Refusal.of(
+                    Refusal.BAD_VALUE,
+                    context.request + " sends more than " + MAX_MESSAGES_OF_COMMAND + " messages or "
+                            + (MAX_BYTES_OF_COMMAND >> 20) + " MiB; send them in parts, for example from a timer");
+        } else if (head.blocked() && isBlocked(name, request)) {
+            return Optional.of(new Objection(
+                    Shortage.HOPELESS,
+                    "the receiver keeps too many refused " + name + " messages; see 'quorate tables refused'"));
+        } else if (isStalled(head, request)) {
+            return Optional.of(new Objection(
+                    Shortage.STALLED, "the shard has too many undelivered messages; see 'quorate status'"));
+        }
+        // A message that causes only one more does not add to the route's backlog, so it has more room.
+        if (!loadBefore.orElseThrow().reaches(context.ofMessage && messages == 0 ? 3 : 2)) {
+            return Optional.empty();
+        }
+        boolean stalls = !MessageQueue.limits(transaction).stalled().isEmpty();
+        return Optional.of(new Objection(
+                stalls ? Shortage.STALLED : head.overflowing() ? Shortage.HOPELESS : Shortage.FULL,
+                context.request + " has sent too many messages that are not delivered yet; see 'quorate status'"));
+    }
+
+    private boolean isBlocked(String name, Bytes request) {
+        return MessageQueue.limits(transaction).blocked().stream()
+                .anyMatch(blocked -> blocked.request().equals(name) && goesTo(blocked.keys(), request));
+    }
+
+    private boolean isStalled(QueueHead head, Bytes request) {
+        return head.total().reaches(1)
+                && MessageQueue.limits(transaction).stalled().stream().anyMatch(keys -> goesTo(keys, request));
+    }
+
+    private static boolean goesTo(Bytes keys, Bytes request) {
+        return MessageSender.decodeKeys(keys).test(Handler.routingKeyOf(request));
+    }
+}

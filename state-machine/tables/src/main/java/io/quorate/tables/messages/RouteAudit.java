@@ -1,0 +1,121 @@
+package io.quorate.tables.messages;
+
+import io.quorate.tables.wire.Counts.Channel;
+import io.quorate.tables.wire.Counts.Mark;
+import io.quorate.tables.wire.Counts.OriginMarks;
+import io.quorate.tables.wire.Counts.Peer;
+import io.quorate.tables.wire.Counts.Position;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Checks that the states of a route's shards fit together: for each origin and receiver, delivered &lt;= applied &lt;= sent. A peer whose
+ * log is not in the route was removed or replaced through an import, and is left out. So are messages that a loss names already. Pure.
+ */
+public final class RouteAudit {
+    private final Map<ShardId, Ledger> route;
+
+    private RouteAudit(Map<ShardId, Ledger> route) {
+        this.route = route;
+    }
+
+    /** @param route the ledgers of all its shards */
+    public static List<Imbalance> of(Map<ShardId, Ledger> route) {
+        List<Imbalance> found = new ArrayList<>();
+        route.entrySet().stream()
+                .sorted(Comparator.comparing(shard -> shard.getKey().value()))
+                .forEach(shard -> {
+                    found.addAll(new RouteAudit(route).behind(shard.getKey(), shard.getValue()));
+                    found.addAll(undoneAt(shard.getKey(), shard.getValue(), route));
+                });
+        return found;
+    }
+
+    /** @param route none of its ledgers may have been read before the receiver's */
+    public static List<Imbalance.Undone> undoneAt(ShardId receiver, Ledger ledger, Map<ShardId, Ledger> route) {
+        return ledger.marks().stream()
+                .flatMap(origin -> new RouteAudit(route).undone(receiver, origin).stream())
+                .toList();
+    }
+
+    /** A state from before a shard's first message does not know its log yet, and is recognized by its name. */
+    private List<Ledger> statesOf(Peer peer) {
+        return route.entrySet().stream()
+                .filter(shard -> shard.getValue()
+                        .log()
+                        .map(peer.log()::equals)
+                        .orElse(shard.getKey().value().equals(peer.shard())))
+                .map(Map.Entry::getValue)
+                .toList();
+    }
+
+    private List<Imbalance> behind(ShardId sender, Ledger ledger) {
+        List<Imbalance> found = new ArrayList<>();
+        for (Channel channel : ledger.channels()) {
+            List<Marks> receivers = statesOf(channel.receiver()).stream()
+                    .map(state -> Marks.of(state.marks()))
+                    .toList();
+            long count = 0;
+            for (Tally tally : channel.delivered()) {
+                if (!receivers.isEmpty() && receivers.stream().noneMatch(marks -> marks.reach(tally))) {
+                    long applied = receivers.stream()
+                            .flatMap(marks -> marks.tally(tally.origin(), channel.keys()).stream())
+                            .mapToLong(Tally::count)
+                            .max()
+                            .orElse(0);
+                    count += Math.max(1, tally.count() - applied);
+                }
+            }
+            if (count > 0) {
+                found.add(
+                        new Imbalance.Behind(sender.value(), channel.receiver().shard(), count));
+            }
+        }
+        return found;
+    }
+
+    private Optional<Imbalance.Undone> undone(ShardId receiver, OriginMarks of) {
+        Position sent = route.values().stream()
+                .flatMap(ledger -> ledger.sent().stream())
+                .filter(last -> last.origin().equals(of.origin()))
+                .map(Ledger.Sent::last)
+                .reduce(Position.NONE, Position::max);
+        List<Mark> ahead = of.marks().stream()
+                .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(sent))
+                .sorted(Comparator.comparing(Mark::position))
+                .toList();
+        if (ahead.isEmpty()) {
+            return Optional.empty();
+        }
+        Mark last = ahead.get(ahead.size() - 1);
+        Peer sender = last.sender().orElseThrow();
+        // A half that is restored without its route shares its log with senders that are not there.
+        boolean alone = route.size() == 1 && !sender.shard().equals(receiver.value());
+        if (alone || statesOf(sender).isEmpty()) {
+            return Optional.empty();
+        }
+        long count = ahead.stream()
+                .mapToLong(mark -> Math.max(1, mark.count() - delivered(sender, of.origin(), mark.keys())))
+                .sum();
+        Position upTo = ahead.stream().map(Mark::lastValid).reduce(Position.NONE, Position::max);
+        return Optional.of(new Imbalance.Undone(sender.shard(), receiver.value(), count, of.origin(), sent, upTo));
+    }
+
+    private long delivered(Peer sender, UUID origin, Bytes keys) {
+        return statesOf(sender).stream()
+                .flatMap(ledger -> ledger.channels().stream())
+                .filter(channel -> channel.keys().equals(keys))
+                .flatMap(channel -> channel.delivered().stream())
+                .filter(tally -> tally.origin().equals(origin))
+                .mapToLong(Tally::count)
+                .max()
+                .orElse(0);
+    }
+}

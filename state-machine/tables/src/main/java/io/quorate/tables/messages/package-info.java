@@ -1,0 +1,4 @@
+/**
+ * The counts by which shards find out that one of them has gone back in time, and the pure checks of those counts. API: internal.
+ */
+package io.quorate.tables.messages;

@@ -1,0 +1,305 @@
+package io.quorate.tests.tables;
+
+import static io.quorate.tests.tables.ForkableRoute.A;
+import static io.quorate.tests.tables.ForkableRoute.B;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.quorate.tables.Request;
+import io.quorate.tables.Schema;
+import io.quorate.tables.Table;
+import io.quorate.tables.TableApplication;
+import io.quorate.tables.codec.Codecs;
+import io.quorate.tables.codec.TupleWriter;
+import io.quorate.tables.messages.Imbalance;
+import io.quorate.tables.wire.Counts.Tally;
+import io.quorate.tables.wire.Messages.AdvanceLoss;
+import io.quorate.tables.wire.Messages.Hold;
+import io.quorate.tables.wire.Messages.LossStep;
+import io.quorate.tables.wire.Messages.Message;
+import io.quorate.tables.wire.Messages.ReadLost;
+import io.quorate.tables.wire.Messages.Release;
+import io.quorate.tables.wire.Reserved.RawPage;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.VersionSupport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** One shard of a route goes back in time while messages flow. */
+class GoingBackTest {
+    private static final List<String> PEOPLE = List.of("ann", "bob", "eve", "ida", "max", "pia", "uma", "zoe");
+
+    record Key(String to, long number) {}
+
+    record Letter(String to, long number, String text) {}
+
+    sealed interface Call<R> extends Request<R> {}
+
+    record Post(String from, String to, String text) implements Call<Void> {}
+
+    record Arrive(String to, String text) implements Call<Void> {}
+
+    private static final Table<Key, Letter> LETTERS = Table.of("letters", Key.class, Letter.class);
+    private static final Schema SCHEMA = Schema.builder("post", Call.class)
+            .table(LETTERS)
+            .command(Post.class, (it, state) -> {
+                state.send(new Arrive(it.to(), it.text()));
+                return null;
+            })
+            .message(Arrive.class, (it, state) -> {
+                state.insert(LETTERS, new Letter(it.to(), state.revision(), it.text()));
+                return null;
+            })
+            .build();
+
+    private ForkableRoute route = new ForkableRoute(SCHEMA);
+    private int posted;
+
+    private void post(String from, String to) {
+        String text = from + " to " + to + " " + (100_000 + posted++);
+        route.call(from, new Post(from, to, text));
+        route.ownerOf(from).notes.add(text);
+    }
+
+    private void postAndDeliver(int count) {
+        IntStream.range(0, count).forEach(i -> post("ann", "zoe"));
+        route.settle();
+    }
+
+    private void goBack(ShardId name, ForkableShard earlier) {
+        route.serve(name, earlier.restored(++route.nowMillis));
+    }
+
+    /** The letters whose sending is part of the present histories. */
+    private Set<String> sent() {
+        return route.shards.values().stream()
+                .flatMap(shard -> shard.notes.stream())
+                .collect(Collectors.toSet());
+    }
+
+    private List<String> received() {
+        List<String> texts = new ArrayList<>();
+        Bytes prefix = new TupleWriter().integer(1).toBytes();
+        route.shards
+                .values()
+                .forEach(shard -> shard.scanPrefix(prefix, (key, row) -> {
+                    Letter letter = Codecs.NEWEST.of(Letter.class).decode(row);
+                    return !shard.owns(Bytes.utf8(letter.to())) || texts.add(letter.text());
+                }));
+        return texts;
+    }
+
+    private Set<String> listed() {
+        Set<String> texts = new TreeSet<>();
+        route.shards.values().forEach(shard -> shard.ledger().losses().forEach(loss -> RawPage.CODEC
+                .decode(shard.query(new ReadLost(loss.id(), Optional.empty()).encode()))
+                .rows()
+                .forEach(row -> texts.add(
+                        ((Arrive) SCHEMA.decode(Message.CODEC.decode(row.row()).request())
+                                        .orElseThrow())
+                                .text()))));
+        return texts;
+    }
+
+    private void checkExact(String what) {
+        List<String> received = received();
+        Set<String> listed = listed();
+        Set<String> expected = new TreeSet<>(sent());
+        assertThat(listed).as(what).noneMatch(expected::contains);
+        expected.addAll(listed);
+        assertThat(received).as(what).containsExactlyInAnyOrderElementsOf(expected);
+        received.stream()
+                .collect(Collectors.groupingBy(text -> text.substring(0, text.lastIndexOf(' '))))
+                .values()
+                .forEach(ofPair -> assertThat(ofPair).as(what).isSorted());
+        assertThat(route.audit()).as(what).isEmpty();
+    }
+
+    @Test
+    void afterShardsGoBackEachMessageIsAppliedOnceOrIsListed() {
+        for (long seed = 0; seed < Long.getLong("quorate.seeds", 30); seed++) {
+            route = new ForkableRoute(SCHEMA);
+            SplittableRandom random = new SplittableRandom(seed);
+            Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();
+            for (int i = 0; i < 1500; i++) {
+                act(random, pasts);
+            }
+            route.settle();
+            checkExact("seed " + seed);
+        }
+    }
+
+    private void act(SplittableRandom random, Map<ShardId, List<ForkableShard>> pasts) {
+        ShardId name = List.copyOf(route.shards.keySet()).get(random.nextInt(route.shards.size()));
+        ForkableShard shard = route.shards.get(name);
+        List<ForkableShard> past = pasts.computeIfAbsent(name, any -> new ArrayList<>(List.of(shard.image())));
+        int choice = random.nextInt(1000);
+        route.nowMillis += random.nextInt(20);
+        if (choice < 100) {
+            post(PEOPLE.get(random.nextInt(PEOPLE.size())), PEOPLE.get(random.nextInt(PEOPLE.size())));
+        } else if (choice < 130) {
+            past.add(shard.image());
+        } else if (choice < 138) {
+            past.subList(1 + Math.max(0, past.size() - 1 - random.nextInt(3)), past.size())
+                    .clear();
+            goBack(name, past.get(past.size() - 1));
+        } else if (choice < 145) {
+            route.serve(name, shard);
+        } else if (choice < 147 && List.of(A, B).contains(name)) {
+            route.split(name, name.equals(A) ? "d" : "t");
+        } else if (choice < 600) {
+            route.links.get(name).step();
+        } else if (!route.underWay.isEmpty()) {
+            route.underWay.remove(random.nextInt(route.underWay.size())).run();
+        }
+    }
+
+    @Test
+    void anIdleReceiverGetsAgainWhatItHasLostAndNothingIsReported() {
+        ForkableShard empty = route.shards.get(B).image();
+        postAndDeliver(10);
+        goBack(B, empty);
+        assertThat(route.audit()).containsExactly(new Imbalance.Behind("a", "b", 10));
+
+        route.settle();
+        assertThat(received()).hasSize(10);
+        assertThat(route.reported).isEmpty();
+        checkExact("after the repair");
+    }
+
+    @Test
+    void undoneMessagesAreReportedOnceAndCanBeDiscarded() {
+        postAndDeliver(3);
+        ForkableShard earlier = route.shards.get(A).image();
+        postAndDeliver(10);
+        goBack(A, earlier);
+        assertThat(route.audit()).singleElement().isInstanceOf(Imbalance.Undone.class);
+
+        postAndDeliver(2);
+        checkExact("after the report");
+        route.serve(B, route.shards.get(B));
+        route.settle();
+        ForkableShard receiver = route.shards.get(B);
+        receiver.append(
+                new AdvanceLoss(receiver.ledger().losses().get(0).id(), LossStep.DISCARD).encode(), route.nowMillis);
+        route.settle();
+        assertThat(listed()).isEmpty();
+        assertThat(route.reported)
+                .containsExactly(
+                        "a has gone back to before it sent 10 messages that b has applied; 'quorate tables lost b' lists them");
+    }
+
+    @Test
+    void aSenderOnAnOldDiskImageCannotHideUndoneMessagesUnderNewOnes() {
+        postAndDeliver(3);
+        ForkableShard image = route.shards.get(A).image();
+        postAndDeliver(10);
+        route.serve(A, image);
+        postAndDeliver(2);
+
+        assertThat(listed()).hasSize(10);
+        checkExact("after the image");
+    }
+
+    @Test
+    void whatIsOlderThanTheJournalsIsCounted() {
+        postAndDeliver(3);
+        ForkableShard sender = route.shards.get(A).image();
+        ForkableShard receiver = route.shards.get(B).image();
+        postAndDeliver(10);
+        route.nowMillis += Duration.ofHours(25).toMillis();
+        postAndDeliver(2);
+        ForkableShard laterReceiver = route.shards.get(B).image();
+
+        goBack(B, receiver);
+        postAndDeliver(1);
+        assertThat(received()).hasSize(3 + 2 + 1);
+        assertThat(route.reported).singleElement().asString().contains("b has gone back and lost 10 messages from a");
+
+        goBack(A, sender);
+        goBack(B, laterReceiver);
+        route.settle();
+        assertThat(route.reported).hasSize(2).last().asString().contains("up to 12 messages", "lists the last 2");
+    }
+
+    @Test
+    void aSenderKeepsWhatTheReceiversStandbyLacks() {
+        postAndDeliver(3);
+        ForkableShard standby = route.shards.get(B).image();
+        route.standbys.put(B, standby.lsn());
+        postAndDeliver(10);
+        route.nowMillis += Duration.ofDays(3).toMillis();
+        route.settle();
+        assertThat(route.shards.get(A).ledger().channels().get(0).forgotten())
+                .extracting(Tally::count)
+                .containsExactly(3L);
+
+        goBack(B, standby);
+        route.settle();
+        checkExact("after the promotion");
+    }
+
+    @Test
+    void aShardThatReplacesAnotherThroughAnImportGetsNothingAgain() {
+        postAndDeliver(10);
+        ForkableShard imported = new ForkableShard(new TableApplication(SCHEMA));
+        imported.log = new UUID(0, 2);
+        route.serve(B, imported);
+        postAndDeliver(1);
+
+        assertThat(received()).hasSize(1);
+        assertThat(route.reported).isEmpty();
+    }
+
+    @Test
+    void shardsThatAreUpgradedOneByOneCountFromThenOnAndReportNothing() {
+        route.shards.values().forEach(shard -> shard.level = VersionSupport.OUTCOMES);
+        postAndDeliver(3);
+        assertThat(route.shards.get(B).ledger().counted()).isFalse();
+        for (ShardId name : List.of(A, B)) {
+            post("ann", "zoe");
+            post("zoe", "ann");
+            route.shards.get(name).level = VersionSupport.SERVICES;
+            route.settle();
+            checkExact("after the upgrade of " + name);
+        }
+        ForkableShard earlier = route.shards.get(B).image();
+        postAndDeliver(5);
+        goBack(B, earlier);
+        route.settle();
+
+        checkExact("after the restore");
+        assertThat(route.reported).isEmpty();
+    }
+
+    @Test
+    void aHoldStopsDeliveriesUntilItsReleaseItsEndOrARestore() {
+        UUID id = new UUID(0, 7);
+        List<Runnable> ends = List.of(
+                () -> route.shards.get(B).append(new Release(id).encode(), route.nowMillis),
+                () -> route.nowMillis += 30_000,
+                () -> goBack(B, route.shards.get(B)));
+        for (Runnable end : ends) {
+            int before = received().size();
+            route.shards.get(B).append(new Hold(id, 30_000).encode(), route.nowMillis);
+            route.serve(B, route.shards.get(B));
+            postAndDeliver(1);
+            assertThat(received()).hasSize(before);
+
+            end.run();
+            route.runFor(Duration.ofSeconds(1));
+            assertThat(received()).hasSize(before + 1);
+        }
+    }
+}
