@@ -44,6 +44,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import io.quorate.statemachine.kv.KvQuery;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Readers of a slot get what happened, and nothing after a pause. The tests share one node; each has its own slot and keys. */
@@ -122,6 +123,66 @@ class MirrorOutcomesTest {
         assertThat(target("all/own")).contains("kept");
         assertThat(target("all/gone")).isEmpty();
         assertThat(target("all/set")).contains("1");
+    }
+
+    @Test
+    void aFirstRunCopiesTheOlderKeysUnlessItWouldOverwriteOne() {
+        // These fill several pages, and a page fills several transactions.
+        for (int first = 100; first < 700; first += 100) {
+            KvCommand.TransactionBuilder many = KvCommand.transaction();
+            for (int i = first; i < first + 100; i++) {
+                many.put(Bytes.utf8("old/" + i), Bytes.utf8("x".repeat(1000)));
+            }
+            append(many.build().encode());
+        }
+        cas("old/same", null, "1");
+        cas("old/theirs", null, "1");
+        run("kv put target old/same 1" + at);
+        run("kv put target old/theirs 2" + at);
+
+        String command = "mirror source " + nodes.address(1) + " --into target --once --name old --prefix old/";
+        assertThat(nodes.expect(ExitCode.REFUSED, command).err()).contains("[old/theirs]", "other values");
+        assertThat(target("old/theirs")).contains("2");
+        assertThat(target("old/100")).isEmpty();
+
+        run("kv delete target old/theirs" + at);
+        nodes.run(command);
+        assertThat(target("old/theirs")).contains("1");
+        try (QuorateClient client = QuorateClient.of(nodes.address(1))) {
+            assertThat(KvClient.of(client.shard(new ShardId("target"))).scan(KvQuery.prefix(Bytes.utf8("old/")), 1000))
+                    .hasSize(602);
+        }
+    }
+
+    @Test
+    void aWiderFilterCopiesWhatWasLeftOutAndNothingElse() {
+        String command = "mirror source " + nodes.address(1) + " --into target --once --name wide --prefix wide/";
+        cas("wide/a/k", null, "1");
+        cas("wide/b/k", null, "1");
+        nodes.run(command + "a/");
+        assertThat(target("wide/b/k")).isEmpty();
+        run("kv put target wide/a/k own" + at);
+
+        nodes.run(command);
+
+        assertThat(target("wide/b/k")).contains("1");
+        assertThat(target("wide/a/k")).contains("own");
+    }
+
+    @Test
+    void theFirstRunOfTheWayBackCopiesNothingThatAMirrorBrought() {
+        cas("back/removed", null, "1");
+        cas("back/changed", null, "1");
+        mirror("back", "all");
+        cas("back/removed", "1", null);
+        cas("back/changed", "1", "2");
+        run("kv put target back/own 1" + at);
+
+        nodes.run("mirror target " + nodes.address(1) + " --into source --once --name return --prefix back/");
+
+        nodes.expect(ExitCode.NOT_FOUND, "kv get source back/removed");
+        assertThat(nodes.run("kv get source back/changed")).isEqualTo("2");
+        assertThat(nodes.run("kv get source back/own")).isEqualTo("1");
     }
 
     @Test
@@ -265,15 +326,20 @@ class MirrorOutcomesTest {
 
     @Test
     void aMirrorInAProgramOwnsItsSlotAndReportsAGap() {
+        cas("program/older", null, "1");
+        cas("program/unwanted", null, "1");
         run("slots create source program" + at);
         try (ClusterAdmin admin = ClusterAdmin.of(nodes.address(1));
                 QuorateClient client = QuorateClient.of(nodes.address(1))) {
             KvSource from = new KvSource(admin, admin.find(SOURCE), KvClient.of(client.shard(SOURCE)));
             KvClient to = KvClient.of(client.shard(new ShardId("target")));
             KvFilter filter = new KvFilter(KvCommand.Write.class, Bytes.utf8("program/"));
+            KvFilter unwanted = new KvFilter(KvCommand.Write.class, Bytes.utf8("program/unwanted"));
             Function<String, Subscription> subscribe =
-                    name -> new Subscription(admin, SOURCE, "program", filter, new KvMirror(from, to, name, filter));
+                    name -> new Subscription(admin, SOURCE, "program", filter.and(unwanted.negate()), new KvMirror(from, to, name, filter));
             subscribe.apply("first");
+            assertThat(target("program/older")).contains("1");
+            assertThat(target("program/unwanted")).isEmpty();
             cas("program/k", null, "1");
 
             assertThatThrownBy(() -> subscribe.apply("second")).hasMessageContaining("belongs to another reader");

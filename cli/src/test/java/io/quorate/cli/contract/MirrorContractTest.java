@@ -26,7 +26,7 @@ class MirrorContractTest extends CopyContract {
         return Optional.of("the target of a mirror serves all the time, and has its own declarations");
     }
 
-    /** A mirror makes no first copy: the operator copies the earlier keys. */
+    /** The command makes the first copy itself. */
     @Override
     boolean fillsInTheBackground() {
         return false;
@@ -166,7 +166,7 @@ class MirrorContractTest extends CopyContract {
         assertThat(a.command("kv cas %s a/failed --expect nothing --set wrong").isRefused())
                 .isTrue();
         exchange.run();
-        assertThat(b.keys()).containsExactlyInAnyOrder("a/1", "b/1");
+        assertThat(b.keys()).containsExactlyInAnyOrder("a/before", "a/1", "b/1");
         assertThat(a.keys()).containsExactlyInAnyOrder("early", "a/before", "a/1", "other", "b/1");
 
         exchange.run();
@@ -180,10 +180,9 @@ class MirrorContractTest extends CopyContract {
         followAdvice(mirror(a, b, " --prefix c/"), a, b, " --prefix c/");
         assertThat(mirror(a, b, " --prefix a/ --operation put").required().run().err())
                 .contains("drops all changes but");
-        assertThat(b.keys()).containsExactlyInAnyOrder("a/1", "a/3", "b/1", "c/1");
+        assertThat(b.keys()).containsExactlyInAnyOrder("a/before", "a/1", "a/3", "b/1", "c/1");
     }
 
-    /** A mirror copies only changes, so the operator copies the earlier keys. */
     final class Mirror implements Copy {
         private final Shard source;
         private final Shard target;
@@ -192,7 +191,6 @@ class MirrorContractTest extends CopyContract {
             this.source = source;
             this.target = Shard.create(sites.away(), source.name());
             update();
-            target.put(source.keys().toArray(String[]::new));
         }
 
         @Override

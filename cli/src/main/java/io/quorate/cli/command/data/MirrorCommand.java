@@ -36,14 +36,15 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "mirror",
         description = {
-            "Copies the changes of a key-value shard to a writable shard of another cluster, until interrupted.",
+            "Copies the keys and changes of a key-value shard to a writable shard of another cluster, until interrupted.",
             "",
             "Unlike a standby, the target takes writes of its own. You can restart this command anywhere without"
                     + " losing or repeating a change; of two mirrors with the same name, one is told to stop. Two shards may"
                     + " mirror each other if each key is written on one side only. Mirrored changes are not mirrored again, even"
                     + " to a third shard. A conditional write is copied only if its conditions held.",
             "",
-            "Only changes from now on are copied. A replication slot retains the log until the target has it. The"
+            "The first run copies the present keys, and is refused if the target has another value under one of them. A"
+                    + " replication slot retains the log until the target has it. The"
                     + " mirror's position is stored in the target, under keys that begin with " + KvMirror.POSITIONS
                     + "."
         },

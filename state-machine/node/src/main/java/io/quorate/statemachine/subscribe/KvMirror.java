@@ -33,12 +33,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
+import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps keys of a key-value shard the same in another one, which has keys of its own besides: what is put under them there is written over with
  * the next change here. The mirror copies what happened: a conditional entry is copied if its conditions held in the source, and is left
  * out if they did not.
+ *
+ * <p>The first run copies the keys that are older than its slot, and so does a run with a wider filter. It overwrites nothing: it is
+ * refused if the target has another value under such a key.
  *
  * <p>Entries are applied in their order, whole and once: in one transaction with the position behind them, which holds only if the position is
  * what it was; so also with two mirrors of one name. There are three exceptions, behind which the keys are the same again once the mirror has
@@ -96,6 +100,8 @@ public final class KvMirror implements Subscriber {
     /** Whether the target has refused a key that a split has given to another shard. */
     private boolean targetIsHalf;
 
+    private boolean hasCopied;
+
     /**
      * @param from the shard whose keys are wanted
      * @param name of the mirror, the same after a restart
@@ -140,8 +146,8 @@ public final class KvMirror implements Subscriber {
         checks.requireSameHistory(positionAt(position()));
     }
 
-    /** Ties a slot to this target and filter, or fails as {@link MirrorChecks} says. */
-    void claim(String slotName) {
+    /** Ties a slot to this target and filter, and copies the older keys, or fails as {@link MirrorChecks} and {@link MirrorCopy} say. */
+    void claim(String slotName, Predicate<LogEntry> subscribed) {
         checks = checks.onSlot(slotName);
         MirrorSlot slot = checks.slot();
         // The slot is read first, because a second process of this mirror moves it after the position.
@@ -153,20 +159,50 @@ public final class KvMirror implements Subscriber {
             throw moved();
         }
         stored.ifPresentOrElse(entry -> checks.requireOwn(state, entry, filter), () -> checks.requireUnused(state));
-        Bytes start = at(new Lsn(Math.max(position().value(), state.confirmed())));
+        Lsn reached = new Lsn(Math.max(position().value(), state.confirmed()));
+        Bytes start = at(reached);
         if (state.isActive() && (slot.isNew() || !position.equals(Optional.of(start)))) {
             boolean claims = slot.isNew() || stored.isEmpty() || position().value() < state.confirmed();
-            commit(List.of(), start);
+            // The position follows the copy, so that an interrupted copy is repeated.
+            Optional<KvFilter> before =
+                    position.map(checks::requireThisSource).map(it -> it.filter().orElse(filter));
+            new MirrorCopy(from, to, filter, before, subscribed, reached).run(this::copy);
+            commit(List.of(), Optional.of(start));
             if (claims) {
                 slot.claim(from.cluster(), new Lsn(state.confirmed()));
             }
         }
     }
 
+    /** Writes keys of the first copy, and leaves the position as it is. */
+    private void copy(List<KvEntry> entries) {
+        hasCopied = true;
+        List<Write> next = new ArrayList<>();
+        long bytes = 0;
+        long last = 0;
+        for (KvEntry entry : entries) {
+            List<Write> put = List.of(KvCommand.put(entry.key(), entry.value()));
+            if (bytes > 0 && bytes + bytesOf(put) > MOST_BYTES) {
+                commitWhatFits(next, last, position);
+                next.clear();
+                bytes = 0;
+            }
+            next.addAll(put);
+            bytes += bytesOf(put);
+            last = entry.version();
+        }
+        commitWhatFits(next, last, position);
+    }
+
+    /** Returns whether the target may have keys of a first copy, whose later changes the slot must retain. */
+    boolean hasCopied() {
+        return hasCopied;
+    }
+
     /** Returns the position that survives the promotion of a synchronous standby. Only the answer to a write proves that, so it may make one. */
     Lsn securePosition() {
         if (secured.compareTo(position()) < 0 && System.nanoTime() - nextProbeNanos >= 0) {
-            commit(List.of(), position.orElseThrow());
+            commit(List.of(), position);
         }
         return secured;
     }
@@ -271,7 +307,7 @@ public final class KvMirror implements Subscriber {
                     .toList();
             for (List<Write> part : parts(writes)) {
                 if (bytes > 0 && bytes + bytesOf(part) > MOST_BYTES) {
-                    commitWhatFits(next.values(), last, at(new Lsn(change.lsn() - 1)));
+                    commitWhatFits(next.values(), last, Optional.of(at(new Lsn(change.lsn() - 1))));
                     next.clear();
                     bytes = 0;
                 }
@@ -280,7 +316,7 @@ public final class KvMirror implements Subscriber {
                 last = change.lsn();
             }
         }
-        commitWhatFits(next.values(), last, at(upTo));
+        commitWhatFits(next.values(), last, Optional.of(at(upTo)));
     }
 
     private static SortedSet<Long> versionsWanted(List<KvChange> changes, Function<Bytes, Optional<KvEntry>> now) {
@@ -293,7 +329,7 @@ public final class KvMirror implements Subscriber {
     }
 
     /** @param lsn of the last write; one that may be too large comes alone */
-    private void commitWhatFits(Collection<Write> writes, long lsn, Bytes reached) {
+    private void commitWhatFits(Collection<Write> writes, long lsn, Optional<Bytes> reached) {
         try {
             commitOwned(writes, reached);
         } catch (KvWriteException e) {
@@ -320,7 +356,7 @@ public final class KvMirror implements Subscriber {
     }
 
     /** A half takes only its own keys, and no prefix selects those of a hash route. */
-    private void commitOwned(Collection<Write> writes, Bytes reached) {
+    private void commitOwned(Collection<Write> writes, Optional<Bytes> reached) {
         try {
             commit(targetIsHalf ? owned(writes) : writes, reached);
         } catch (KvWriteException e) {
@@ -341,7 +377,7 @@ public final class KvMirror implements Subscriber {
         return writes.stream().filter(write -> isOwned(reads.get(write.key()))).toList();
     }
 
-    private static boolean isOwned(CompletableFuture<Optional<KvEntry>> read) {
+    static boolean isOwned(CompletableFuture<Optional<KvEntry>> read) {
         try {
             read.join();
             return true;
@@ -375,7 +411,7 @@ public final class KvMirror implements Subscriber {
     }
 
     /** The position is in each, also where it stays: it says where the entry comes from. */
-    private void commit(Collection<Write> writes, Bytes reached) {
+    private void commit(Collection<Write> writes, Optional<Bytes> reached) {
         KvCommand.TransactionBuilder transaction = begin();
         for (Write write : writes) {
             if (write instanceof KvCommand.Put put) {
@@ -384,11 +420,12 @@ public final class KvMirror implements Subscriber {
                 transaction.delete(write.key());
             }
         }
-        KvDecision written = to.transact(transaction.put(positionKey, reached).build());
+        reached.ifPresentOrElse(value -> transaction.put(positionKey, value), () -> transaction.delete(positionKey));
+        KvDecision written = to.transact(transaction.build());
         if (!written.done()) {
             throw moved();
         }
-        position = Optional.of(reached);
+        position = reached;
         if (!missing.containsAll(written.missing())) {
             warnings.accept("the target's writes are committed, but not yet on " + written.missing());
         }

@@ -15,11 +15,15 @@ public final class Mirror {
      * @throws IllegalStateException if the slot or the position belongs to another mirror, or there is a gap; the message names the way on
      */
     public Mirror(KvSource from, KvSource to, MirrorSlot slot, KvFilter filter, Consumer<String> warnings) {
+        Optional<KvMirror> opened = Optional.empty();
         try {
             this.mirror = new KvMirror(new MirrorChecks(from, Optional.of(to), slot, warnings), to.keys(), filter);
+            opened = Optional.of(mirror);
             this.subscription = new Subscription(from.cluster(), slot.shard(), slot.name(), entry -> true, mirror);
         } catch (IllegalStateException refusal) {
-            slot.dropIfUnneeded(from.cluster());
+            if (opened.filter(KvMirror::hasCopied).isEmpty()) {
+                slot.dropIfUnneeded(from.cluster());
+            }
             throw refusal;
         }
         SameShard.require(from.cluster(), from.shard());

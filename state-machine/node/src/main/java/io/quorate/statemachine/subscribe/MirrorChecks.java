@@ -52,7 +52,7 @@ record MirrorChecks(KvSource from, Optional<KvSource> to, MirrorSlot slot, Consu
                 + kept.map(after ->
                                 "After a split, first run the mirror on the old shard until it ends. This shard has kept its"
                                         + " changes after entry " + after + ". " + stepsToOwnSlot(after))
-                        .orElse("To mirror this shard, choose another --name, and then copy its present keys"));
+                        .orElse("To mirror this shard, choose another --name"));
     }
 
     /** Reports a gap if this source comes from the position's, and the two differ in more than the target has. */
@@ -141,7 +141,7 @@ record MirrorChecks(KvSource from, Optional<KvSource> to, MirrorSlot slot, Consu
         String fact =
                 "the mirror named " + slot.name() + " has run with " + before.describe() + " up to entry " + reached;
         if (now.includes(before)) {
-            warnings.accept(fact + "; the other changes up to there are not copied");
+            warnings.accept(fact + "; it copies the keys that it has left out, but not their earlier removals");
         } else if (before.includes(now)) {
             warnings.accept(fact + "; from there on, it drops all changes but those with " + now.describe());
         } else {
@@ -198,8 +198,8 @@ record MirrorChecks(KvSource from, Optional<KvSource> to, MirrorSlot slot, Consu
 
     /** The error ends with its process, so a cluster is told as well. */
     private IllegalStateException reported(KvSource side, MirrorPosition position, String gap) {
-        String message = gap + ". Compare the two shards, start the mirror with another --name, copy the"
-                + " keys that differ, and drop slot " + slot.name() + " if nothing else reads it";
+        String message = gap + ". Compare the two shards, settle the keys that differ, start the mirror"
+                + " with another --name, and drop slot " + slot.name() + " if nothing else reads it";
         try {
             String event = slot.name() + " " + position.source() + " " + position.lsn();
             PossibleLoss loss = LossOps.ofMirror(side.shard(), event, message, System.currentTimeMillis());

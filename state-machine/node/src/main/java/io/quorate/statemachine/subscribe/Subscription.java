@@ -107,7 +107,7 @@ public final class Subscription {
         this.mirror = subscriber instanceof Effective effective && effective.subscriber() instanceof KvMirror found
                 ? Optional.of(found)
                 : Optional.empty();
-        mirror.ifPresent(it -> it.claim(slot));
+        mirror.ifPresent(it -> it.claim(slot, ((Effective) subscriber).filter()));
         this.confirmed = confirmed();
         long had = subscriber.position().value();
         if (had > 0 && had < confirmed) {
