@@ -53,7 +53,7 @@ http: 127.0.0.1:7101
 # Directories and S3 prefixes at or below which 'quorate backup schedule' may write, with this node's archiveKey and s3 settings.
 # backupPlaces: [/mnt/backups, s3://bucket/backups]
 
-# Directories and S3 prefixes at or below which this node writes and reads archives. Left out, an operator may name any place; [] allows none.
+# Directories and S3 prefixes at or below which this node writes and reads archives. Without the key, no archive can be started.
 # archivePlaces: [/mnt/archive, s3://bucket/archive]
 
 # How archives at s3://bucket/prefix are reached, where it is not AWS. The server must know conditional writes (If-None-Match).

@@ -41,7 +41,7 @@ import java.util.Optional;
  * @param shippingAddresses the addresses for which a request that is shipped over HTTP must be signed; empty for any
  * @param archiveKey by which archives are encrypted
  * @param backupPlaces the places at or below which a backup schedule may write
- * @param archivePlaces the places at or below which it writes and reads archives; absent for any place
+ * @param archivePlaces the places at or below which it writes and reads archives; if absent, it only continues those that run
  * @param s3 how archives in S3 are reached
  * @param promoteStandbysAfter silence of their primaries after which standbys take their place, 15 s to 24 h; empty for never
  * @param metrics how much {@code /metrics} shows of each replica

@@ -54,7 +54,7 @@ public final class SettingsInForce {
                 .toList()));
         put("bootstrap.routes", config.bootstrap().map(BootstrapPlan::routes));
         put("backupPlaces", config.backupPlaces());
-        put("archivePlaces", config.archivePlaces().map(Object::toString).orElse("any"));
+        put("archivePlaces", config.archivePlaces().map(Object::toString).orElse("none"));
         put("s3.endpoint", config.s3().endpoint().map(url -> withoutCredentials(url.toString())));
         put("s3.region", Optional.of(config.s3().region()).filter(region -> !region.isEmpty()));
     }

@@ -91,7 +91,10 @@ class ArchiveCommandsTest {
 
             String from = " --archive " + there + " --key " + key + " --replicas 1" + at;
             for (String restore : guide(2, there, between)) {
-                run(restore + withKey + " --replicas 1" + at);
+                // The archive still runs, so only the restore of its end may lack writes.
+                nodes.expect(
+                        restore.contains("--to-time") ? ExitCode.OK : ExitCode.PARTLY,
+                        restore + withKey + " --replicas 1");
             }
             assertThat(run("kv get orders-again k" + at).out().strip()).isEqualTo("two");
             run("kv put orders-again k three" + at);
@@ -179,7 +182,7 @@ class ArchiveCommandsTest {
             nodes.run("archive start orders " + there + " --flush 1h");
             await().atMost(PATIENCE).until(() -> archiveHas(there, manifest -> true));
 
-            CommandRun restored = nodes.expect(ExitCode.OK, "restore again --json --replicas 1 --archive " + there);
+            CommandRun restored = nodes.expect(ExitCode.PARTLY, "restore again --json --replicas 1 --archive " + there);
 
             assertThat(restored.err())
                     .contains(

@@ -137,6 +137,39 @@ class ArchivePlacesTest {
     }
 
     @Test
+    void withoutTheKeyNoArchiveStartsAndOneThatRunsContinues() throws IOException {
+        nodes.run("archive start s " + allowed + " --flush 1s");
+        nodes.run("shards create new --replicas 1");
+        nodes.close();
+        Path file = directory.resolve("n1.yaml");
+        Files.writeString(file, Files.readString(file).replaceAll("archivePlaces:.*", ""));
+        nodes = LocalCluster.ofFiles(directory).askingFirstNode();
+        nodes.startAt("n1", address);
+
+        for (String option : List.of("", " --no-check")) {
+            assertThat(nodes.expect(ExitCode.REFUSED, "archive start new " + other + option)
+                            .err())
+                    .contains("'archivePlaces' do not allow " + other);
+        }
+        assertThat(other).isEmptyDirectory();
+        writeAndAwaitArchived("later", allowed);
+        nodes.eventually("status");
+    }
+
+    @Test
+    void aListedDirectoryIsNotCreatedBelowAnEmptyMountPoint() throws IOException {
+        Files.delete(allowed);
+        String start = "archive start s " + allowed.resolve("s");
+
+        assertThat(nodes.expect(ExitCode.REFUSED, start).err()).contains("does not exist");
+        assertThat(allowed).doesNotExist();
+
+        Files.createDirectory(allowed);
+        nodes.run(start);
+        nodes.run(start);
+    }
+
+    @Test
     void aRunningArchiveStopsWhenALinkLeadsItElsewhere() throws IOException {
         Path place = Files.createDirectory(allowed.resolve("s"));
         nodes.run("archive start s " + place + " --flush 1s");

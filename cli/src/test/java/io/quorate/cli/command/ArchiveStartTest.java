@@ -2,11 +2,17 @@ package io.quorate.cli.command;
 
 import static io.quorate.cli.command.CommandRun.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.quorate.cli.command.support.ExitCode;
 import io.quorate.cli.fixture.LocalCluster;
+import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.ship.ShippingConfig;
+import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.DirectoryArchiveStore;
+import io.quorate.wal.log.Lsn;
+import io.quorate.wal.slot.SlotCommand;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +56,14 @@ class ArchiveStartTest {
             run("archive stop orders --yes" + at);
             run("peers add orders " + nodes.address(2) + at);
             assertThat(run("archive start orders " + there + at).err()).contains("node n2 cannot write", "encrypted");
+
+            run("archive stop orders --yes" + at);
+            nodes.start(2, "archivePlaces: []");
+            run("shards create pair --nodes n1,n2" + at);
+            nodes.eventually("leader transfer pair n1");
+            assertThat(nodes.expect(ExitCode.REFUSED, "archive start pair " + directory.resolve("pair"))
+                            .err())
+                    .contains("no other voter", "archivePlaces");
         }
     }
 
@@ -80,6 +94,30 @@ class ArchiveStartTest {
 
             assertThat(nodes.expect(ExitCode.OK, start).err()).isEmpty();
             assertThat(new DirectoryArchiveStore(volume).list("probe-")).isEmpty();
+
+            try (ClusterAdmin admin = nodes.admin()) {
+                // The volume goes away between the check and the first write.
+                String target =
+                        admin.typed().slots(new ShardId("orders")).get(0).target();
+                assertThat(target).endsWith("marked=1");
+                nodes.run("archive stop orders --yes");
+                nodes.run("shards create late --nodes n1,n2");
+                ShardId late = new ShardId("late");
+                Path second = Files.createDirectory(directory.resolve("second"));
+                mounts.forEach(mount -> mount.set(second));
+                admin.checkArchive(late, volume.toString());
+                mounts.forEach(mount -> mount.set(empty));
+                admin.typed()
+                        .changeSlot(
+                                late,
+                                new SlotCommand(SlotCommand.Operation.CREATE, "archive", Lsn.ZERO, 0, target, false));
+
+                assertThat(admin.awaitArchive(late)).get().asString().contains("marker", "mounted");
+                assertThat(empty).isEmptyDirectory();
+                mounts.forEach(mount -> mount.set(second));
+                await().atMost(LocalCluster.TIMEOUT).until(() -> Archive.find(new DirectoryArchiveStore(second))
+                        .isPresent());
+            }
         }
     }
 }

@@ -50,6 +50,7 @@ class DebugBundleTest {
                     3,
                     jvm,
                     """
+                    archivePlaces: [/]
                     log: {format: json}
                     s3: {endpoint: 'http://user:planted-password@127.0.0.1:1'}
                     """,

@@ -26,7 +26,12 @@ class GuideOutputTest {
     @BeforeAll
     static void startTheClusterOfTheReadme() throws Exception {
         shell = new ManualShell(directory, "/tmp/q");
-        ReadmeTest.startThreeNodes(shell, ReadmeTest.GUIDE.blocks("## Start three nodes", "sh"));
+        String places = "archivePlaces: [" + Files.createDirectory(directory.resolve("archive")) + "]\\n";
+        ReadmeTest.startThreeNodes(
+                shell,
+                ReadmeTest.GUIDE.blocks("## Start three nodes", "sh").stream()
+                        .map(block -> block.replace("dataDirectory:", places + "dataDirectory:"))
+                        .toList());
         shell.run("for i in 4 5; do printf 'node: n%s\\nlisten: 127.0.0.1:700%s\\ndataDirectory: n%s\\n' $i $i $i"
                 + " > /tmp/q/n$i.yaml; done");
         shell.start("n4", "n5");

@@ -148,7 +148,7 @@ class HandOverTest {
         await().atMost(TIMEOUT).until(() -> admin.typed().slots(new ShardId(shard)).stream()
                 .anyMatch(slot -> slot.name().equals("archive") && slot.confirmed() >= lsn));
         CommandRun.run("archive verify " + place);
-        run(servers, "restore copy --replicas 1 --archive " + place);
+        run(servers, "restore copy --replicas 1 --archive " + place + " --to-lsn " + lsn);
         assertThat(run(servers, "kv get copy saved")).isEqualTo("yes");
     }
 

@@ -10,7 +10,10 @@ import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.archive.Archive;
+import io.quorate.wal.archive.DirectoryArchiveStore;
 import io.quorate.wal.log.AppendOutcome;
+import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.FollowedLog;
 import io.quorate.wal.ship.ShardGuard;
 import io.quorate.wal.slot.SlotCommand;
@@ -331,14 +334,18 @@ class LineageTest {
     }
 
     /** Archives a shard of node a, and returns the command that restores it under its name. */
-    private String archive(String shard) {
+    private String archive(String shard) throws IOException {
         Path place = directory.resolve("archive-" + shard);
         nodes.run("kv put " + shard + " archived written" + atA);
         nodes.run("archive start " + shard + " " + place + atA);
         await().atMost(LocalCluster.TIMEOUT)
                 .until(() ->
                         CommandRun.of("archive", "verify", place.toString()).status() == 0);
-        return "restore " + shard + " --replicas 1 --archive " + place;
+        Lsn end = Archive.find(new DirectoryArchiveStore(place))
+                .orElseThrow()
+                .manifest()
+                .end();
+        return "restore " + shard + " --replicas 1 --archive " + place + " --to-lsn " + end;
     }
 
     @Test

@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.verdict.ClusterFinding;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.SlotStatus;
 import io.quorate.statemachine.kv.KvCommand;
+import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.ops.UnreadSlots;
@@ -44,7 +45,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import io.quorate.statemachine.kv.KvQuery;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Readers of a slot get what happened, and nothing after a pause. The tests share one node; each has its own slot and keys. */
@@ -335,8 +335,8 @@ class MirrorOutcomesTest {
             KvClient to = KvClient.of(client.shard(new ShardId("target")));
             KvFilter filter = new KvFilter(KvCommand.Write.class, Bytes.utf8("program/"));
             KvFilter unwanted = new KvFilter(KvCommand.Write.class, Bytes.utf8("program/unwanted"));
-            Function<String, Subscription> subscribe =
-                    name -> new Subscription(admin, SOURCE, "program", filter.and(unwanted.negate()), new KvMirror(from, to, name, filter));
+            Function<String, Subscription> subscribe = name -> new Subscription(
+                    admin, SOURCE, "program", filter.and(unwanted.negate()), new KvMirror(from, to, name, filter));
             subscribe.apply("first");
             assertThat(target("program/older")).contains("1");
             assertThat(target("program/unwanted")).isEmpty();

@@ -40,7 +40,7 @@ class NodeCheckTest {
 
     @Test
     void archivesAreAllowedAnywhereOnlyWhileTheirKeyIsAbsent() throws IOException {
-        assertThat(check(NODE).out()).contains("archivePlaces: any");
+        assertThat(check(NODE).out()).contains("archivePlaces: none");
         assertThat(check(NODE + "archivePlaces: []\n").out()).contains("archivePlaces: []");
         assertThat(check(NODE + "archivePlaces:\n").out()).contains("archivePlaces: []");
         assertThat(check(NODE + "archivePlaces: [logs, s3://bucket/a]\n").out())

@@ -84,7 +84,7 @@ class PrometheusScrapeTest {
     }
 
     private static String settings(int node) {
-        return "drain: 100ms\nhttp: %s\ntls: {certificate: %s, key: %s, ca: %2$s}\nbackupPlaces: [%s]\n"
+        return "drain: 100ms\nhttp: %s\ntls: {certificate: %s, key: %s, ca: %2$s}\nbackupPlaces: [%s]\narchivePlaces: [/]\n"
                 .formatted(targets.get(node - 1), tls.certificate(), tls.privateKey(), directory.resolve("backups"));
     }
 

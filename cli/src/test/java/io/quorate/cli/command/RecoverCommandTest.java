@@ -81,6 +81,7 @@ class RecoverCommandTest {
                 .atMost(Duration.ofMinutes(1))
                 .until(() ->
                         CommandRun.of("archive", "verify", archive.toString()).status() == 0);
+        ok("archive stop orders --yes");
         ok("restore copy --archive " + archive);
         assertThat(ok("kv get copy early").out()).contains("kept");
     }

@@ -130,7 +130,7 @@ class S3ArchiveTest {
                             Archive.find(store).orElseThrow().manifest().end().value() >= last);
 
             assertThat(run("archive verify" + there).out()).contains("whole: ");
-            run("restore again --replicas 1 --archive" + there + at);
+            nodes.expect(ExitCode.PARTLY, "restore again --replicas 1 --archive" + there);
             assertThat(nodes.digest("again")).isEqualTo(nodes.digest("orders"));
             run("restore before --replicas 1 --to-lsn " + early.value() + " --archive" + there + at);
             assertThat(run("kv get before k" + at).out().strip()).isEqualTo("early");
@@ -204,14 +204,15 @@ class S3ArchiveTest {
             String at = " --server " + nodes.address(1);
             run("init" + at);
             run("shards create orders --replicas 1" + at);
-            assertThat(onPlace("archive start orders --flush 1s" + at, "a b#1?%41")
-                            .status())
+            assertThat(onPlace("archive start orders" + at, "%2e%2e").err())
+                    .contains("archivePlaces", "without '..', '%'");
+            assertThat(onPlace("archive start orders --flush 1s" + at, "a b#1?").status())
                     .isZero();
             run("kv put orders k v" + at);
             await().atMost(PATIENCE)
-                    .until(() -> Archive.find(store("a%20b%231%3F%2541")).isPresent());
+                    .until(() -> Archive.find(store("a%20b%231%3F")).isPresent());
             String there = " --s3-endpoint " + endpoint;
-            assertThat(onPlace("archive verify" + there, "a b#1?%41").out()).contains("whole: ");
+            assertThat(onPlace("archive verify" + there, "a b#1?").out()).contains("whole: ");
 
             assertThat(onPlace("backup create" + there + at, "old env").status())
                     .isZero();

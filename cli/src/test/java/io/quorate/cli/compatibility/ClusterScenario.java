@@ -89,6 +89,7 @@ final class ClusterScenario {
                     http: %3$s
                     dataDirectory: n%1$d
                     shippingKey: shipping.key
+                    archivePlaces: [/]
                     memory: 32MiB
                     preset: many-shards
                     drain: 1s
@@ -200,7 +201,7 @@ final class ClusterScenario {
                 .allMatch(lsn -> lsn.asLong() >= last));
         cli.run("archive list @/archive");
         cli.run("archive verify @/archive");
-        cli.run("restore restored --archive @/archive --nodes n3" + at);
+        cli.run("restore restored --archive @/archive --nodes n3 --to-lsn " + last + at);
         cli.until(OK, "status" + at, answer -> true);
         pages.addShipping(http(2), SHIPPING_KEY, new ShardId("copy"));
         pages.addPages();

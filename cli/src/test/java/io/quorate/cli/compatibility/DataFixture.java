@@ -10,6 +10,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -66,6 +67,13 @@ final class DataFixture implements AutoCloseable {
                     names.add(file.getParent().getFileName().toString());
                 }
             }
+        }
+    }
+
+    void allowArchives() throws IOException {
+        for (String name : names) {
+            Files.writeString(
+                    ROOT.resolve(name + ".yaml"), "\narchivePlaces: [" + ROOT + "]\n", StandardOpenOption.APPEND);
         }
     }
 

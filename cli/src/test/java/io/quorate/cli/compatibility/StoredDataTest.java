@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.Generation;
 import io.quorate.topology.ShardId;
@@ -156,7 +157,12 @@ class StoredDataTest {
     private static void runChecks(Path zip) throws IOException {
         Path checks = zip.resolveSibling("checks.txt");
         try (DataFixture fixture = new DataFixture()) {
-            fixture.start(zip);
+            fixture.unpack(zip);
+            // Only these checks start an archive. Those that run in the other fixtures must continue without the key.
+            if (Files.readString(checks).contains("archive start")) {
+                fixture.allowArchives();
+            }
+            fixture.restart();
             check(checks.toString(), Files.readAllLines(checks));
         }
     }
@@ -196,7 +202,10 @@ class StoredDataTest {
 
     private static void assertAnswer(String context, String command, String recorded) {
         CommandReply answer = CommandReply.of(command, DataFixture.ROOT);
-        assertThat(answer.status()).as("%s: %s", context, answer).isZero();
+        // Several archives were copied while they ran, and their restores say that they may lack writes.
+        boolean partial = command.startsWith("restore ")
+                && !answer.json().path("complete").asBoolean(true);
+        assertThat(answer.status()).as("%s: %s", context, answer).isEqualTo(partial ? ExitCode.PARTLY.status() : 0);
         assertMatch(context, recorded, answer.json());
     }
 

@@ -89,7 +89,7 @@ class ArchiveContractTest extends CopyContract {
         @Override
         public Set<String> keys() {
             Restored restored = restore(sites.staging(), sites.newName(), "");
-            restored.answer().required();
+            restored.answer().restored();
             return restored.shard().keys();
         }
 
@@ -160,13 +160,13 @@ class ArchiveContractTest extends CopyContract {
             source.put("late");
             CopyAnswer answer = restore(sites.staging(), sites.newName(), " --to-time " + Instant.now())
                     .answer();
-            return !answer.required().flag("complete") && answer.warnsOf(noun());
+            return !answer.restored().flag("complete") && answer.warnsOf(noun());
         }
 
         @Override
         public List<Restored> restores() {
             Restored restored = restore(sites.staging(), source.name(), "");
-            restored.answer().required();
+            restored.answer().restored();
             return List.of(restored);
         }
     }

@@ -31,6 +31,14 @@ record CopyAnswer(CommandRun run) {
         return this;
     }
 
+    /** Returns the answer of a restore, whose exit code must say whether it is complete. */
+    CopyAnswer restored() {
+        if (run.status() != (flag("complete") ? ExitCode.OK : ExitCode.PARTLY).status()) {
+            throw new AssertionError("the restore has the wrong exit code: " + run);
+        }
+        return this;
+    }
+
     long number(String field) {
         return json().required(field).asLong();
     }

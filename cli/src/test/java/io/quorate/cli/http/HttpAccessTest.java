@@ -144,6 +144,7 @@ class HttpAccessTest {
                 FreePorts.pick(3).stream().map(port -> "127.0.0.1:" + port).toList();
         NodeBuilder node = QuorateNode.builder("n1", addresses.get(0), directory.resolve("data"))
                 .tls(own)
+                .archivePlaces(List.of(directory.toString()))
                 .access(policy("anyone"));
         server = QuorateServer.builder(node)
                 .http(addresses.get(1))

@@ -45,6 +45,7 @@ final class SplitDependents {
             throw new IllegalArgumentException(
                     place + " is inside its present archive; give another location with --archive");
         }
-        return new ArchiveTarget(place, old.compression(), old.flush(), old.state(), old.keep(), old.maxBacklogBytes());
+        return new ArchiveTarget(place, old.compression(), old.flush(), old.state(), old.keep(), old.maxBacklogBytes())
+                .withMarker(old.marked() && !place.startsWith("s3://"));
     }
 }

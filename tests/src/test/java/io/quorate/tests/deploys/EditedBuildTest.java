@@ -170,7 +170,9 @@ class EditedBuildTest {
 
             String restore = "restore copy --replicas 1 --archive " + archive;
             assertThat(east.nodes.attempt(restore).err()).contains("another outcome");
-            assertThat(east.nodes.run(restore.replace("copy", "lossy") + " --accept --json"))
+            assertThat(east.nodes
+                            .expect(ExitCode.PARTLY, restore.replace("copy", "lossy") + " --accept --json")
+                            .out())
                     .containsPattern("\"complete\" *: *false");
             assertThat(east.orders("n1", "lossy")).isEqualTo(2);
             assertThat(east.nodes.advisedCommands("possible_loss", "losses acknowledge lossy"))

@@ -1,5 +1,6 @@
 package io.quorate.tests.sequences;
 
+import io.quorate.cli.command.support.ExitCode;
 import io.quorate.tests.simulation.RuleViolation;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -113,7 +114,7 @@ final class ArchiveActions {
         Reply reply = first.code() == Reply.KILLED ? world.run(world.remote, command + " --resume") : first;
         world.remote.refresh();
         RuleViolation.check(
-                (reply.ok() || first.code() == Reply.KILLED)
+                (isRestored(reply) || first.code() == Reply.KILLED)
                         && world.remote.has(shard.name)
                         && !world.remote.isStandby(shard.name),
                 Rule.THERE_IS_A_WAY_ON,
@@ -141,7 +142,7 @@ final class ArchiveActions {
                 return;
             }
             RuleViolation.check(
-                    reply.ok() || Waiting.until(Waiting.LIMIT, () -> reportsRestore(world)),
+                    isRestored(reply) || Waiting.until(Waiting.LIMIT, () -> reportsRestore(world)),
                     Rule.HEALTHY_MEANS_HEALTHY,
                     () -> "the status does not report the killed restore of " + shard);
             world.run(site, "restore %s --abort", COPY);
@@ -151,6 +152,11 @@ final class ArchiveActions {
                     () -> "the restore of " + shard + " cannot be aborted");
         }
         remove(world, site, COPY);
+    }
+
+    /** The restore of a running archive ends with 7, because it may lack writes. */
+    private static boolean isRestored(Reply reply) {
+        return reply.ok() || reply.code() == ExitCode.PARTLY.status();
     }
 
     private static boolean reportsRestore(World world) {

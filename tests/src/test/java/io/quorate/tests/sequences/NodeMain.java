@@ -62,6 +62,7 @@ public final class NodeMain {
                 .applications(ApplicationCatalog.of(List.of(KvApplication::new, OwnKeys::new, tables)))
                 .memory(RocksDbMemory.local())
                 .rowCache(RowCaching.VERIFY)
+                .archivePlaces(List.of("/"))
                 .raft(RatisSettings.manyShards().withElectionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1400)));
         bootstrap.ifPresent(plan -> {
             node.bootstrap(plan.peers());

@@ -42,6 +42,7 @@ public final class Archive {
     private final ArchiveStore store;
     private ArchiveManifest manifest;
     private boolean stray;
+    private boolean needsMarker;
 
     /** Objects that were written since the last attempt to put a manifest: none can name them. */
     private final List<String> unnamed = new ArrayList<>();
@@ -222,8 +223,22 @@ public final class Archive {
         return false;
     }
 
-    /** Fails if the store has lost the manifests of an archive that was begun. */
+    /** Marks the place where an archive is to begin. */
+    public static void leaveMarker(ArchiveStore store) throws IOException {
+        store.putIfAbsent(ArchiveNotes.MARKER, Bytes.EMPTY);
+    }
+
+    /** Makes the first manifest depend on the {@linkplain #leaveMarker marker}, and looks for that now. */
+    public void requireMarker() throws IOException {
+        needsMarker = true;
+        checkPresent();
+    }
+
+    /** Fails if the store has lost the manifests of an archive that was begun, or lacks the marker of one that needs it to begin. */
     public void checkPresent() throws IOException {
+        if (needsMarker && manifest.version() == 0) {
+            requireThere(ArchiveNotes.MARKER, 1);
+        }
         requireThere(MANIFESTS, manifest.version() > 0 ? 1 : 0);
     }
 

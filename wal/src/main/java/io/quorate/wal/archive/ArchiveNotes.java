@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  * reads them all, and earlier releases can still read the manifest. Pure.
  *
  * <pre>
+ * archive1.marker             the shard's voters were found to share this directory, so the archive may begin here
  * archive1.ended.LSN.MILLIS   archiving ended in order; the entries up to LSN have every write up to that wall time
  * archive1.damaged.PIECE      a check of the piece has failed; its name has dots for slashes
  * archive1.lost.LSN           the archive once had this entry, and was then found to end before it
@@ -30,6 +31,7 @@ import java.util.stream.Stream;
  */
 public record ArchiveNotes(List<String> names) {
     static final String PREFIX = "archive1.";
+    static final String MARKER = PREFIX + "marker";
     static final String ENDED = PREFIX + "ended.";
     static final String DAMAGED = PREFIX + "damaged.";
     static final String READ = PREFIX + "read.";

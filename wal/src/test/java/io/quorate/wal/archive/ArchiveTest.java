@@ -76,6 +76,22 @@ class ArchiveTest {
     }
 
     @Test
+    void anArchiveThatNeedsAMarkerBeginsOnlyWhereThatIs() throws IOException {
+        MountPoint place = new MountPoint(directory);
+        Archive.leaveMarker(place);
+        Archive archive = Archive.open(place, SHARD, "kv");
+        archive.requireMarker();
+
+        place.mounted = false;
+        assertThatThrownBy(() -> addLog(archive, "a", 1, 2)).hasMessageContaining("mounted");
+        assertThat(Archive.find(place.bare)).isEmpty();
+
+        place.mounted = true;
+        assertThat(addLog(archive, "b", 1, 2)).isTrue();
+        assertThat(archive.strays()).isEmpty();
+    }
+
+    @Test
     void ofTwoWritersOneIsToldToLookAgain() throws IOException {
         Archive old = Archive.open(store(), SHARD, "kv");
         Archive successor = Archive.open(store(), SHARD, "kv");

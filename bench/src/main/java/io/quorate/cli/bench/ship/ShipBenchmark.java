@@ -71,7 +71,8 @@ public final class ShipBenchmark {
     /** Measures, and leaves nothing running. */
     public ShipReport run(LaunchSettings launch) throws IOException, InterruptedException {
         Path directory = launch.directory();
-        try (NodeProcesses nodes = launch.nodes(NODES, "");
+        try (NodeProcesses nodes = launch.nodes(
+                        NODES, "archivePlaces: ['" + directory.toAbsolutePath().normalize() + "']\n");
                 ClusterAdmin admin = nodes.admin(NODES, PATIENCE, line -> {});
                 QuorateClient client = nodes.client(1, PATIENCE)) {
             nodes.found(admin, NODES, NODES);

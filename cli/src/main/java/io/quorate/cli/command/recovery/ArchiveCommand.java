@@ -74,7 +74,7 @@ public final class ArchiveCommand extends CommandGroup {
             description = {
                 "Begins to archive a shard.",
                 "",
-                "A directory must be shared by all nodes of the shard under the same path. For S3, nodes find credentials"
+                "The nodes' archivePlaces must allow PLACE. A directory must be shared by all nodes of the shard under the same path. For S3, nodes find credentials"
                         + " as the AWS tools do, and other settings under 's3' in their configuration. An existing archive of this"
                         + " shard is continued. 'quorate standby list' shows the progress.",
                 "",
@@ -143,17 +143,31 @@ public final class ArchiveCommand extends CommandGroup {
 
         @Override
         public void run() {
-            String target;
+            ArchiveTarget target;
             try {
                 target = new ArchiveTarget(
-                                ArchiveOptions.forNodes(place), compression, flush, state, keep, maxBacklogBytes)
-                        .toString();
+                        ArchiveOptions.forNodes(place), compression, flush, state, keep, maxBacklogBytes);
             } catch (IllegalArgumentException e) {
                 throw new CommandFailure(ExitCode.USAGE, e.getMessage(), e);
             }
             FormerS3Place.of(place).ifPresent(former -> output().note(former.describe()));
-            SlotCommand command = new SlotCommand(Operation.CREATE, SLOT, Lsn.ZERO, 0, target, false);
             Logged answer = withAdmin(admin -> {
+                // A repeated start must name the target as the slot has it.
+                boolean marked = admin.typed().slots(shard()).stream()
+                        .filter(slot -> slot.name().equals(SLOT) && ArchiveTarget.isOne(slot.target()))
+                        .map(slot -> ArchiveTarget.parse(slot.target()).marked())
+                        .findAny()
+                        .orElseGet(() -> !unchecked
+                                && ArchiveTarget.getsMarker(
+                                        target.place(),
+                                        admin.typed().leader(shard()).versions()));
+                SlotCommand command = new SlotCommand(
+                        Operation.CREATE,
+                        SLOT,
+                        Lsn.ZERO,
+                        0,
+                        target.withMarker(marked).toString(),
+                        false);
                 if (!unchecked) {
                     admin.checkArchive(shard(), ArchiveOptions.forNodes(place)).forEach(output()::note);
                 }

@@ -35,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,14 +51,15 @@ import picocli.CommandLine.Option;
             "No shard is overwritten: choose another name, or remove the old shard first. The new shard starts its own"
                     + " timeline, so it cannot be mistaken for the old shard or its standbys.",
             "",
-            "Refused if the shard exists, unless --resume continues an incomplete restore."
+            "Refused if the shard exists, unless --resume continues an incomplete restore. Exits with 7 if the new shard"
+                    + " may lack writes, as after restoring the end of an archive that was not ended in order."
         },
         footer = {
             "  quorate restore orders --archive /mnt/archive/orders",
             "  quorate restore orders-before --archive /mnt/archive/orders --to-time 2026-12-18T09:59:00Z",
             "  quorate restore orders-monday --snapshot orders:state/monday"
         })
-public final class RestoreCommand extends OnObjects implements Runnable {
+public final class RestoreCommand extends OnObjects implements Callable<Integer> {
     @Mixin
     private ArchiveOptions archive;
 
@@ -162,7 +164,12 @@ public final class RestoreCommand extends OnObjects implements Runnable {
     private List<String> shortfalls = List.of();
 
     @Override
-    public void run() {
+    public Integer call() {
+        run();
+        return (shortfalls.isEmpty() || pause ? ExitCode.OK : ExitCode.PARTLY).status();
+    }
+
+    private void run() {
         cluster().tls(); // wrong options are named before anything is read
         engine.consensus();
         if (abort) {

@@ -1,14 +1,17 @@
 package io.quorate.statemachine.ship;
 
+import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.Compression;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Where and how a slot's entries are archived. As text, in {@link io.quorate.wal.slot.Slot#target}: {@code archive:PLACE [compress=lz4|zstd]
- * [flush=SECONDS] [state=SECONDS] [keep=SECONDS] [backlog=BYTES]}.
+ * [flush=SECONDS] [state=SECONDS] [keep=SECONDS] [backlog=BYTES] [marked=1]}.
  * @param place an absolute directory, the same for all nodes of the shard; or {@code s3://bucket/prefix} as typed. The text has it as an
  *     {@link S3PlaceUri}
  * @param compression of what is written, where that makes it smaller
@@ -16,9 +19,16 @@ import java.util.Map;
  * @param state how often the whole state is archived, too, so that a restore need not begin at the first entry
  * @param keep how far back a restore must reach; zero for everything
  * @param maxBacklogBytes of log that is not archived, above which the shard refuses appends; 0 for any number
+ * @param marked whether a leader begins the archive only where it finds the marker that the check of the place has left; from feature level 13
  */
 public record ArchiveTarget(
-        String place, Compression compression, Duration flush, Duration state, Duration keep, long maxBacklogBytes) {
+        String place,
+        Compression compression,
+        Duration flush,
+        Duration state,
+        Duration keep,
+        long maxBacklogBytes,
+        boolean marked) {
     private static final String SCHEME = "archive:";
 
     public ArchiveTarget {
@@ -35,9 +45,32 @@ public record ArchiveTarget(
         }
     }
 
+    /** One that needs no marker. */
+    public ArchiveTarget(
+            String place,
+            Compression compression,
+            Duration flush,
+            Duration state,
+            Duration keep,
+            long maxBacklogBytes) {
+        this(place, compression, flush, state, keep, maxBacklogBytes, false);
+    }
+
     /** One that holds no append back. */
     public ArchiveTarget(String place, Compression compression, Duration flush, Duration state, Duration keep) {
         this(place, compression, flush, state, keep, 0);
+    }
+
+    /** Returns whether the check of a place leaves a marker. A bucket cannot be unmounted, and earlier leaders do not know the setting. */
+    public static boolean getsMarker(String place, Optional<LogVersions> shard) {
+        return !place.startsWith("s3://")
+                && shard.filter(versions -> versions.featureLevel() >= VersionSupport.SERVICES)
+                        .isPresent();
+    }
+
+    /** Returns the same with or without the need for a marker. */
+    public ArchiveTarget withMarker(boolean needed) {
+        return new ArchiveTarget(place, compression, flush, state, keep, maxBacklogBytes, needed);
     }
 
     public static boolean isOne(String target) {
@@ -50,8 +83,8 @@ public record ArchiveTarget(
             throw new IllegalArgumentException("'" + text + "' does not begin with " + SCHEME);
         }
         String[] words = text.strip().split(" +");
-        Map<String, String> settings =
-                new HashMap<>(Map.of("compress", "zstd", "flush", "60", "state", "86400", "keep", "0", "backlog", "0"));
+        Map<String, String> settings = new HashMap<>(Map.of(
+                "compress", "zstd", "flush", "60", "state", "86400", "keep", "0", "backlog", "0", "marked", "0"));
         for (int i = 1; i < words.length; i++) {
             String[] setting = words[i].split("=", 2);
             if (setting.length < 2 || settings.replace(setting[0], setting[1]) == null) {
@@ -64,7 +97,8 @@ public record ArchiveTarget(
                 seconds(settings.get("flush")),
                 seconds(settings.get("state")),
                 seconds(settings.get("keep")),
-                bytes(settings.get("backlog")));
+                bytes(settings.get("backlog")),
+                !settings.get("marked").equals("0"));
     }
 
     /** Checks the target of a new slot. Only an existing one may have a prefix that is cut short, so that its archive stays where it is. */
@@ -97,6 +131,7 @@ public record ArchiveTarget(
         return SCHEME + S3PlaceUri.encode(place) + " compress="
                 + compression.name().toLowerCase(Locale.ROOT) + " flush="
                 + flush.toSeconds() + " state=" + state.toSeconds() + " keep=" + keep.toSeconds()
-                + (maxBacklogBytes == 0 ? "" : " backlog=" + maxBacklogBytes);
+                + (maxBacklogBytes == 0 ? "" : " backlog=" + maxBacklogBytes)
+                + (marked ? " marked=1" : "");
     }
 }

@@ -65,7 +65,7 @@ final class ArchiveUpkeep {
     void check(Archive archive, ShippingConfig config) throws IOException {
         boolean lists = audit.isListingDue();
         if (lists) {
-            config.checkArchivePlace(target.place());
+            config.checkRunningArchive(target.place());
             audit.list(archive);
             origin.listed(audit.notes());
         }

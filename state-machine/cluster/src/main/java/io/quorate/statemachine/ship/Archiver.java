@@ -155,11 +155,15 @@ final class Archiver extends RetryingSender {
     private void archive() throws IOException {
         source.checkLeads();
         ShardDescriptor shard = source.shard().descriptor();
-        Archive archive = Archive.open(config.openArchive(target.place()), shard.shard(), shard.application());
+        config.checkRunningArchive(target.place());
+        Archive archive = Archive.open(config.archives().apply(target.place()), shard.shard(), shard.application());
         ArchiveManifest manifest = archive.manifest();
         if (manifest.version() == 0 && wasBegun()) {
             throw new StandbyLostException("the archive at " + target.place()
                     + " is gone: is its file system mounted? To begin a new one, stop" + " archiving and start again");
+        }
+        if (target.marked()) {
+            archive.requireMarker();
         }
         requests.reopened(markEnd().value());
         ArchiveEnd end = new ArchiveEnd(source, archive, target.place());
@@ -201,7 +205,7 @@ final class Archiver extends RetryingSender {
                 covers(new Lsn(archived));
             }
             Optional<ArchiveBuffer> gathered = gather(archive, next);
-            config.checkArchivePlace(target.place());
+            config.checkRunningArchive(target.place());
             if (gathered.isPresent() && !gathered.get().isEmpty()) {
                 if (!write(archive, gathered.get())) {
                     return;

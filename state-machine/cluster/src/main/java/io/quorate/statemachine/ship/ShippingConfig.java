@@ -4,6 +4,7 @@ import io.quorate.wal.archive.AllowedPlaces;
 import io.quorate.wal.archive.ArchiveStore;
 import io.quorate.wal.archive.DirectoryArchiveStore;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -18,7 +19,8 @@ import java.util.function.Function;
  * @param archives opens the archive at a place
  * @param promoteAfter standbys that this node leads take the place of their primary once that was silent for so long; empty if only an operator
  *     promotes them
- * @param archivePlaces the directories and S3 prefixes at or below which this node writes and reads archives; absent for any place
+ * @param archivePlaces the directories and S3 prefixes at or below which this node writes and reads archives. If absent, it starts and reads
+ *     none, and only continues those that its shards have
  */
 public record ShippingConfig(
         Optional<HttpShipping> http,
@@ -39,7 +41,7 @@ public record ShippingConfig(
         archivePlaces.ifPresent(places -> places.forEach(AllowedPlaces::checkForm));
     }
 
-    /** One that allows archives at any place. */
+    /** One that allows no new archive. */
     public ShippingConfig(
             Optional<HttpShipping> http, Function<String, ArchiveStore> archives, Optional<Duration> promoteAfter) {
         this(http, archives, promoteAfter, Optional.empty());
@@ -51,7 +53,7 @@ public record ShippingConfig(
     }
 
     /**
-     * Opens the archive at a place that a remote caller or a shard's log names.
+     * Opens the archive at a place that a remote caller names.
      *
      * @throws PlaceRefusedException as {@link #checkArchivePlace} does
      */
@@ -60,18 +62,35 @@ public record ShippingConfig(
         return archives.apply(place);
     }
 
+    /** Checks the place of an archive that a shard has. A leader allowed it at its start, so only a list can take that back. */
+    void checkRunningArchive(String place) {
+        if (archivePlaces.isPresent()) {
+            checkArchivePlace(place);
+        }
+    }
+
     /**
      * Checks a place. Symbolic links are resolved, so the result may change while the node runs. Blocking.
      *
      * @throws PlaceRefusedException unless the place is allowed
      */
     public void checkArchivePlace(String place) {
+        List<String> allowed = archivePlaces.orElse(List.of());
         try {
-            if (archivePlaces.isPresent() && !AllowedPlaces.allow(archivePlaces.get(), place)) {
-                List<String> allowed = archivePlaces.get();
+            if (!AllowedPlaces.allow(allowed, place)) {
                 throw new PlaceRefusedException(
                         place,
-                        allowed.isEmpty() ? "they list no place" : "they list only " + String.join(", ", allowed));
+                        allowed.isEmpty()
+                                ? "they list no place; add one to the configuration of each node"
+                                : "they list only " + String.join(", ", allowed));
+            }
+            // Creating a listed directory could put the archive on the disk below an empty mount point.
+            if (!place.startsWith("s3://")
+                    && allowed.stream()
+                            .map(Path::of)
+                            .noneMatch(root -> Path.of(place).startsWith(root) && Files.isDirectory(root))) {
+                throw new PlaceRefusedException(
+                        place, "the directory that they list does not exist; mount or create it");
             }
         } catch (IllegalArgumentException e) {
             throw new PlaceRefusedException(place, e.getMessage(), e);

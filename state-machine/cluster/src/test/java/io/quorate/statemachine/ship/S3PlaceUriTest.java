@@ -17,6 +17,14 @@ class S3PlaceUriTest {
     }
 
     @Test
+    void theNeedForAMarkerIsStoredOnlyIfItIsSet() {
+        String plain = "archive:/mnt/a compress=lz4 flush=1 state=2 keep=0";
+        assertThat(ArchiveTarget.parse(plain).marked()).isFalse();
+        assertThat(ArchiveTarget.parse(plain).withMarker(true)).hasToString(plain + " marked=1");
+        assertThat(ArchiveTarget.parse(plain + " marked=1").marked()).isTrue();
+    }
+
+    @Test
     void leadersOfAllReleasesReadAnyPrefixOfANewSlotAsTyped() {
         for (char character = 0; character < 0x3100; character++) {
             String prefix = "/a" + character + "41";

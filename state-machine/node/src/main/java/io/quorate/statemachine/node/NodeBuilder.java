@@ -253,14 +253,14 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Configures standbys over HTTP and the stores of archives. Standbys over gRPC and archives in directories need no setting. */
+    /** Configures standbys over HTTP and the stores of archives. Standbys over gRPC need no setting, and archives in directories only {@link #archivePlaces}. */
     public NodeBuilder shipping(ShippingConfig config) {
         this.shipping = Objects.requireNonNull(config, "config");
         return this;
     }
 
     /**
-     * Lets this node write and read archives only at or below these places, for every caller. By default it uses any place.
+     * Lets this node write and read archives only at or below these places, for every caller. By default it starts and reads none.
      *
      * @param places absolute directories, or {@code s3://bucket/prefix}; empty to allow no archive
      * @throws IllegalArgumentException if one of them has another form

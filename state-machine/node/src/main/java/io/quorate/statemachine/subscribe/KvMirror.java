@@ -31,9 +31,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
-import java.util.function.Predicate;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -164,8 +164,8 @@ public final class KvMirror implements Subscriber {
         if (state.isActive() && (slot.isNew() || !position.equals(Optional.of(start)))) {
             boolean claims = slot.isNew() || stored.isEmpty() || position().value() < state.confirmed();
             // The position follows the copy, so that an interrupted copy is repeated.
-            Optional<KvFilter> before =
-                    position.map(checks::requireThisSource).map(it -> it.filter().orElse(filter));
+            Optional<KvFilter> before = position.map(checks::requireThisSource)
+                    .map(it -> it.filter().orElse(filter));
             new MirrorCopy(from, to, filter, before, subscribed, reached).run(this::copy);
             commit(List.of(), Optional.of(start));
             if (claims) {

@@ -34,7 +34,12 @@ import java.util.function.Predicate;
  * @param start the last entry that the log does not deliver
  */
 record MirrorCopy(
-        KvSource from, KvClient to, KvFilter filter, Optional<KvFilter> before, Predicate<LogEntry> subscribed, Lsn start) {
+        KvSource from,
+        KvClient to,
+        KvFilter filter,
+        Optional<KvFilter> before,
+        Predicate<LogEntry> subscribed,
+        Lsn start) {
     private static final Bytes POSITIONS = Bytes.utf8(KvMirror.POSITIONS);
 
     /** Bounds the concurrent reads of the target. */
@@ -98,7 +103,8 @@ record MirrorCopy(
                 .map(Bytes::utf8)
                 .toList();
         if (!conflicts.isEmpty()) {
-            throw refusal(conflicts, "the target has other values under them. Make them equal, or delete them in the target");
+            throw refusal(
+                    conflicts, "the target has other values under them. Make them equal, or delete them in the target");
         }
         return own;
     }
@@ -132,14 +138,18 @@ record MirrorCopy(
                 throw e;
             }
             throw refusal(
-                    entries.stream().filter(mayBeMirrored).map(entry -> entry.key().utf8()).toList(),
+                    entries.stream()
+                            .filter(mayBeMirrored)
+                            .map(entry -> entry.key().utf8())
+                            .toList(),
                     "its log no longer shows whether another mirror wrote them. Copy them yourself, or choose a prefix that"
                             + " leaves them out");
         }
     }
 
     private IllegalStateException refusal(List<String> keys, String why) {
-        return new IllegalStateException("the mirror cannot copy keys of shard " + from.shard().shard() + " such as "
-                + keys.subList(0, Math.min(keys.size(), 10)) + ", because " + why + ", and start it again");
+        return new IllegalStateException(
+                "the mirror cannot copy keys of shard " + from.shard().shard() + " such as "
+                        + keys.subList(0, Math.min(keys.size(), 10)) + ", because " + why + ", and start it again");
     }
 }

@@ -257,6 +257,8 @@ public final class LogOps {
     public enum MarkerStep {
         LEAVE,
         FIND,
+        /** Replaces it with the archive's lasting marker; from feature level 13. */
+        KEEP,
         REMOVE
     }
 

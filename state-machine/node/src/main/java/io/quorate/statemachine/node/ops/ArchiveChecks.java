@@ -75,8 +75,12 @@ public final class ArchiveChecks {
         if (marker.step() == MarkerStep.FIND && !store.putIfAbsent(name, Bytes.EMPTY)) {
             return true;
         }
+        boolean keeps = marker.step() == MarkerStep.KEEP && !store.list(name).isEmpty();
+        if (keeps) {
+            Archive.leaveMarker(store);
+        }
         store.delete(name);
-        return false;
+        return keeps;
     }
 
     /** The message of some file system exceptions is only a path, and the reason is in their type. */
@@ -99,8 +103,7 @@ public final class ArchiveChecks {
                 .filter(peer -> peer.role() == Role.VOTER && !peer.address().equals(address))
                 .toList();
         List<String> warnings = new ArrayList<>();
-        Optional<UUID> marker =
-                followers.isEmpty() || place.startsWith("s3://") ? Optional.empty() : Optional.of(UUID.randomUUID());
+        Optional<UUID> marker = place.startsWith("s3://") ? Optional.empty() : Optional.of(UUID.randomUUID());
         boolean marked = false;
         try {
             LogOps.Probed answer = calls.call(
@@ -123,10 +126,10 @@ public final class ArchiveChecks {
         }
         try {
             LogOps.Probe request = request(place, marked ? marker : Optional.empty(), MarkerStep.FIND);
-            for (Peer peer : followers) {
-                if (askFollower(calls, peer, request, warnings).equals(Optional.of(false))) {
-                    throw notShared(shard, peer, place);
-                }
+            askFollowers(calls, shard, followers, request, warnings);
+            if (marked && ArchiveTarget.getsMarker(place, leader.versions())) {
+                keepMarker(calls, address, request(place, marker, MarkerStep.KEEP));
+                marked = false;
             }
         } finally {
             if (marked) {
@@ -134,6 +137,35 @@ public final class ArchiveChecks {
             }
         }
         return warnings;
+    }
+
+    /** Another voter must find the marker, because the leader alone cannot tell that its directory is shared. */
+    private static void askFollowers(
+            ClusterCalls calls, ShardId shard, List<Peer> followers, LogOps.Probe request, List<String> warnings) {
+        boolean shared = followers.isEmpty() || request.marker().isEmpty();
+        for (Peer peer : followers) {
+            Optional<Boolean> found = askFollower(calls, peer, request, warnings);
+            if (found.equals(Optional.of(false))) {
+                throw notShared(shard, peer, request.place());
+            }
+            shared |= found.isPresent();
+        }
+        if (!shared) {
+            throw new AdminException(
+                    AdminError.REFUSED,
+                    "no other voter of shard " + shard + " has confirmed that it shares " + request.place() + ": "
+                            + String.join("; ", warnings));
+        }
+    }
+
+    private static void keepMarker(ClusterCalls calls, String leader, LogOps.Probe request) {
+        LogOps.Probed answer = calls.call(leader, LogOps.CHECK_ARCHIVE, request, calls.timeout());
+        if (!answer.marked().orElse(false)) {
+            throw new AdminException(
+                    AdminError.REFUSED,
+                    "the leader at " + leader + " cannot mark " + request.place() + ": "
+                            + answer.problem().orElse("what it wrote there is gone; is its file system mounted?"));
+        }
     }
 
     /** Waits until a started archive can be restored. Returns a warning if it has failed, or is not that far by the timeout. */
