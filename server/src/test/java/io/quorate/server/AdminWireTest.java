@@ -24,6 +24,7 @@ import io.quorate.statemachine.cluster.protocol.LossOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
 import io.quorate.statemachine.cluster.protocol.OutcomeOps;
+import io.quorate.statemachine.cluster.protocol.PendingOps;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ScrubOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -71,6 +72,7 @@ class AdminWireTest {
             ScheduleOps.class,
             PlaceOps.class,
             HandOverOps.class,
+            PendingOps.class,
             RecoveryProtocol.class,
             SalvageOperations.class,
             ProtectionLapses.class,

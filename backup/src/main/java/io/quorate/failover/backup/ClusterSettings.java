@@ -2,6 +2,7 @@ package io.quorate.failover.backup;
 
 import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.calls.StoredPolicy;
+import io.quorate.statemachine.cluster.admin.MessageSenders;
 import io.quorate.statemachine.cluster.metadata.NodeRecord;
 import io.quorate.statemachine.cluster.protocol.AdminOperation;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
@@ -10,13 +11,16 @@ import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.Zones;
 import io.quorate.topology.route.Route;
+import io.quorate.topology.route.SendingRoutes;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Restores zones, routes and the failover policy. It keeps whatever the cluster has set already. */
@@ -32,7 +36,7 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
         }
     }
 
-    /** @throws BackupException if the name of a route is in other use */
+    /** @throws BackupException if the name of a route is in other use, or another route would divert messages */
     void checkRoutes(Set<ShardId> shards) {
         Map<String, Route> last = routes().last();
         manifest.routes().forEach((name, route) -> {
@@ -44,6 +48,24 @@ record ClusterSettings(ClusterAdmin admin, BackupManifest manifest, BackupReport
                                 + ", and the cluster uses that name otherwise; restore onto a new cluster, or choose shards with --only");
             }
         });
+        Map<String, Route> present = routes().routes();
+        Map<String, Route> after = new TreeMap<>(present);
+        after.putAll(manifest.routes());
+        manifest.shards().stream()
+                .map(BackupManifest.SavedShard::descriptor)
+                .filter(MessageSenders::maySend)
+                .map(ShardDescriptor::shard)
+                .filter(shard -> new SendingRoutes(shard, manifest.routes())
+                        .conflictAfter(new SendingRoutes(shard, after))
+                        .isPresent())
+                .findFirst()
+                .ifPresent(shard -> {
+                    throw new BackupException(
+                            BackupException.Reason.REFUSED,
+                            "the cluster's routes "
+                                    + new SendingRoutes(shard, present).byName().keySet() + " name shard " + shard
+                                    + ", and would divert any messages that it sends by the backup's routes; delete them, or restore onto a new cluster");
+                });
     }
 
     private ShardOps.Routes routes() {

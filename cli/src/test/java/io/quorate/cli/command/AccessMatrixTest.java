@@ -85,7 +85,7 @@ class AccessMatrixTest {
 
     private static final Map<String, AccessRole> OPERATIONS = table(Map.of(
             AccessRole.READER, """
-            operations.list operations.show
+            operations.list operations.show pending.count
             hello status members health query log.tail log.changes log.numbering log.outcomes nodes.list routes.list shards.list skips.list slots.list
             slots.use versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
             AccessRole.OPERATOR, """
@@ -99,7 +99,7 @@ class AccessMatrixTest {
             nodes.standing nodes.register nodes.place nodes.use nodes.remove node.dismiss node.space routes.change cluster.join cluster.seed cluster.claim
             shards.create shards.remove shards.members shards.touch shards.choose preload.begin preload.look preload.seal
             shard.open shard.lead shard.close shard.promote shard.demote shard.fork shard.held shard.banPromotion peer.put peer.remove leader.transfer
-            handOver.plan handOver.swap handOver.state handOver.demote handOver.inherit handOver.keys handOver.trims
+            handOver.plan handOver.swap handOver.state handOver.demote handOver.inherit handOver.keys handOver.trims pending.save
             roster.change roster.put roster.handOver roster.drop failover.policy failover.record failover.rebalance failover.space
             salvage.holds salvage.read salvage.discard salvage.report salvage.locate salvage.forget verify
             repair.refill repair.scrub repair.floor repair.readmit shards.vacate losses.record losses.clear notes.list

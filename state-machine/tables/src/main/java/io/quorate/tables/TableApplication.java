@@ -5,6 +5,7 @@ import io.quorate.statemachine.app.Inspectable;
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
+import io.quorate.tables.calls.PendingMessages;
 import io.quorate.tables.codec.CodecException;
 import io.quorate.tables.codec.TupleReader;
 import io.quorate.tables.codec.TupleWriter;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs a {@link Schema} as an {@link Application}. The daemon and the test kit need a class with a constructor without arguments, so extend
@@ -191,6 +193,12 @@ public class TableApplication implements Application, Inspectable, MessageSender
     @Override
     public final Courier courier(ShardId sender, Network network) {
         return new MessageCourier(sender, network);
+    }
+
+    /** Lets a node read the pending messages. API: internal. */
+    @Override
+    public final Queue queue(UnaryOperator<Bytes> query) {
+        return new PendingMessages(query);
     }
 
     /** Returns true for the row with the reason of a refused message. API: internal. */

@@ -59,6 +59,7 @@ public final class Plan {
         });
         Map<String, Optional<Route>> after = new TreeMap<>(now.routes());
         after.putAll(wanted.routes());
+        List<Step> deletions = new ArrayList<>(); // They come last, so that a renamed route is never missing.
         wanted.routes().forEach((name, route) -> {
             route.ifPresent(to -> to.shards().forEach(shard -> requireShard(now, wanted, shard, name)));
             Optional<Route> last = now.routes().getOrDefault(name, Optional.empty());
@@ -66,9 +67,10 @@ public final class Plan {
                 if (last.isPresent() && route.isPresent()) {
                     moves(name, last.get(), after);
                 }
-                steps.add(new Step.Send(name, route));
+                (route.isPresent() ? steps : deletions).add(new Step.Send(name, route));
             }
         });
+        steps.addAll(deletions);
         return steps;
     }
 

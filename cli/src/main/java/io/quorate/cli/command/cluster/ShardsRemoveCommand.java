@@ -40,7 +40,7 @@ final class ShardsRemoveCommand extends OnCluster implements Runnable {
     @Option(names = "--yes", description = "Do not ask whether all its data may be lost.")
     private boolean confirmed;
 
-    @Option(names = "--force", description = "Remove it even if its archive lacks writes.")
+    @Option(names = "--force", description = "Remove it even if its archive lacks writes or messages are undelivered.")
     private boolean force;
 
     @Override

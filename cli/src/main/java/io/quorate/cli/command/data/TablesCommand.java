@@ -12,6 +12,8 @@ import io.quorate.cli.command.support.Listing;
 import io.quorate.cli.command.support.OnCluster;
 import io.quorate.cli.command.support.ShardKinds;
 import io.quorate.statemachine.client.QuorateClient;
+import io.quorate.statemachine.cluster.admin.UndeliveredMessages;
+import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.route.Router;
 import io.quorate.tables.calls.MessageAdmin;
 import io.quorate.tables.rows.OutboxSummary;
@@ -232,7 +234,7 @@ public final class TablesCommand extends CommandGroup {
             description = {
                 "Saves all rows of a table to a new file of JSON Lines.",
                 "",
-                "The file is no snapshot: writes that are made meanwhile may or may not be in it."
+                "The file is no snapshot: writes that are made meanwhile may or may not be in it. It first waits for the messages that were sent so far."
             },
             footer = "  quorate tables export shop orders --save orders.jsonl")
     static final class Export extends OnOneTable {
@@ -244,11 +246,30 @@ public final class TablesCommand extends CommandGroup {
                 description = "A new file or a pipe; - is standard output.")
         private Path file;
 
+        @Option(
+                names = "--force",
+                description = "Do not wait for undelivered messages, whose effects the rows then lack.")
+        private boolean force;
+
+        private List<String> warnings = List.of();
+
+        @Override
+        ExitCode run(QuorateClient client, Optional<Router> route, ShardId shard) throws IOException {
+            DataFiles.checkExport(output(), file);
+            List<ShardId> shards = route.map(Router::shards).orElse(List.of(shard));
+            warnings =
+                    withAdmin(admin -> new UndeliveredMessages(NodeModules.calls(admin), shards).beforeExport(force));
+            return super.run(client, route, shard);
+        }
+
         @Override
         ExitCode run(Rows rows) throws IOException {
-            DataFiles.checkExport(output(), file);
             long count = DataFiles.export(output(), file, out -> rows.export(table(), out, progress("saved")));
-            DataFiles.printSaved(output(), file, Map.of("rows", count), Amount.of(count, "row", "rows"));
+            DataFiles.printSaved(
+                    output(),
+                    file,
+                    output().withWarnings(Map.of("rows", count), warnings),
+                    Amount.of(count, "row", "rows"));
             return ExitCode.OK;
         }
     }

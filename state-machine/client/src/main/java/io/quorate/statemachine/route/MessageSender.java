@@ -10,12 +10,15 @@ import io.quorate.wal.log.LogEntry;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.OwnedKeys;
 import java.util.HexFormat;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** An application whose state holds commands for other shards of its route, as one of tables does. Its leader, or the test kit, runs a courier. */
 public interface MessageSender {
@@ -93,6 +96,24 @@ public interface MessageSender {
         return "messages-"
                 + HexFormat.of().toHexDigits(loss.getMostSignificantBits()).substring(4);
     }
+
+    /** One shard's undelivered messages, as its host reads them for an operator. Each method blocks. */
+    interface Queue {
+        /** Returns true if the shard declares messages, or has ever sent or received one. */
+        boolean isInUse();
+
+        /** Returns true if it has sent messages, and has never had several receivers. */
+        boolean hasSentOnlyToItself();
+
+        /** Returns the messages in the order of their positions, and reads them page by page. */
+        Iterator<Pending> pending();
+    }
+
+    /** A message in its sender's queue. */
+    record Pending(Bytes position, Bytes routingKey, Supplier<String> json) {}
+
+    /** @param query asks the shard's state */
+    Queue queue(UnaryOperator<Bytes> query);
 
     /**
      * Returns the test for the keys of a receiver. Their encoding may be logged and stored.

@@ -1,7 +1,10 @@
 package io.quorate.statemachine.messages;
 
+import io.quorate.statemachine.host.HostedShard;
 import io.quorate.topology.ShardId;
+import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.Route;
+import io.quorate.topology.route.SendingRoutes;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.OwnedKeys;
 import java.time.Duration;
@@ -9,26 +12,39 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
-/** Finds the receivers of one shard's messages. The courier's thread owns it. */
+/**
+ * Finds the receivers of one shard's messages. It never chooses among routes that disagree. Only a shard that owns all keys, and has never
+ * had other receivers, sends without a route. The courier's thread owns it.
+ */
 final class Destinations {
-    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    /** The routes are read often for this long after they have stopped the messages, as they do for a moment in a split. */
+    private static final long EAGER_NANOS = Duration.ofSeconds(10).toNanos();
 
+    /** @param mayBeAlone whether the shard sends to itself if the reading has no route for it */
+    private record Basis(Optional<KnownRoutes.Reading> reading, boolean mayBeAlone) {}
+
+    private final HostedShard replica;
     private final ShardId shard;
     private final KnownRoutes routes;
-    private Optional<Long> firstAskedNanos = Optional.empty();
-    private Optional<KnownRoutes.Reading> seen = Optional.empty();
+    private final BooleanSupplier hasSent;
+    private Optional<Long> sendingSinceNanos = Optional.empty();
+    private Optional<Long> stoppedSinceNanos = Optional.empty();
+    private Optional<Basis> basis = Optional.empty();
     private Optional<Map<ShardId, Bytes>> receivers = Optional.empty();
-    private Optional<String> routeProblem = Optional.empty();
+    private Optional<String> problem = Optional.empty();
 
-    Destinations(ShardId shard, KnownRoutes routes) {
-        this.shard = shard;
+    Destinations(HostedShard replica, KnownRoutes routes, BooleanSupplier hasSent) {
+        this.replica = replica;
+        this.shard = replica.descriptor().shard();
         this.routes = routes;
+        this.hasSent = hasSent;
     }
 
     /** Returns what is wrong with the route, if that keeps all messages back or may explain the courier's other obstacles. */
     Optional<String> problem(boolean hasObstacles) {
-        return routeProblem.filter(problem -> receivers.isEmpty() || hasObstacles);
+        return problem.filter(any -> receivers.isEmpty() || hasObstacles);
     }
 
     void refresh() {
@@ -36,42 +52,51 @@ final class Destinations {
     }
 
     Optional<Map<ShardId, Bytes>> receivers(boolean routed) {
-        long asked = firstAskedNanos.orElseGet(System::nanoTime);
-        firstAskedNanos = Optional.of(asked);
+        long nowNanos = System.nanoTime();
+        sendingSinceNanos = sendingSinceNanos.or(() -> Optional.of(nowNanos).filter(any -> hasSent.getAsBoolean()));
+        Optional<KnownRoutes.Reading> reading = routes.get();
         // A reading from before the first message may lack the shard's route.
-        Optional<KnownRoutes.Reading> reading =
-                routes.get().filter(it -> it.has(shard) || it.askedNanos() - asked >= 0);
-        if (reading.isEmpty()) {
-            routeProblem = Optional.of("the routes cannot be read from the metadata shard");
-        } else if (!reading.equals(seen)) {
-            seen = reading;
-            choose(reading.get(), routed);
+        boolean isFresh = reading.flatMap(it -> sendingSinceNanos.filter(since -> it.askedNanos() - since >= 0))
+                .isPresent();
+        boolean ownsAll = replica.shipping().ownedKeys().ownsAll(Bytes.EMPTY, Optional.empty());
+        Basis now = new Basis(reading, isFresh && !routed && ownsAll);
+        if (!basis.equals(Optional.of(now))) {
+            basis = Optional.of(now);
+            receivers = choose(now).map(Destinations::shares);
         }
-        if (receivers.isEmpty() && System.nanoTime() - asked < TIMEOUT.toNanos()) {
-            routes.refresh(); // The halves of a split lead a moment before their route has them.
+        stoppedSinceNanos = receivers.isEmpty() && sendingSinceNanos.isPresent()
+                ? stoppedSinceNanos.or(() -> Optional.of(nowNanos))
+                : Optional.empty();
+        if (stoppedSinceNanos.filter(since -> nowNanos - since < EAGER_NANOS).isPresent()) {
+            routes.refresh();
         }
         return receivers;
     }
 
-    private void choose(KnownRoutes.Reading reading, boolean routed) {
-        List<Route> own = reading.of(shard);
-        if (routed && !reading.has(shard)) {
-            receivers = Optional.empty();
-            routeProblem = Optional.of(
-                    "it is in no route, and delivers nothing until it is; that is right for a restored copy");
-            return;
-        } else if (own.size() > 1) {
-            receivers = Optional.empty();
-            routeProblem = Optional.of("it is in several routes that divide the keys differently; remove all but one");
-            return;
+    private Optional<Route> choose(Basis now) {
+        if (now.reading().isEmpty()) {
+            problem = Optional.of("the routes cannot be read from the metadata shard");
+            return Optional.empty();
         }
+        SendingRoutes own = new SendingRoutes(shard, now.reading().get().routes());
+        if (!own.byName().isEmpty()) {
+            problem = Optional.of("its routes " + own.byName().keySet()
+                            + " divide the keys differently; delete those that its clients do not use")
+                    .filter(any -> own.isAmbiguous());
+            return own.route();
+        }
+        problem = Optional.of(
+                now.mayBeAlone()
+                        ? "it is in no route, so it sends only to itself"
+                        : "it is in no known route, and delivers nothing until it is; that is right for a restored copy");
+        return now.mayBeAlone() ? Optional.of(new HashRing(List.of(shard))) : Optional.empty();
+    }
+
+    private static Map<ShardId, Bytes> shares(Route route) {
         Map<ShardId, Bytes> shares = new LinkedHashMap<>();
-        own.get(0)
-                .shards()
-                .forEach(receiver -> shares.put(
-                        receiver, OwnedKeys.shareOf(own.get(0), receiver).encode()));
-        receivers = Optional.of(shares);
-        routeProblem =
-                Optional.of("it is in no route, so it sends only to itself").filter(any -> !reading.has(shard));
+        route.shards()
+                .forEach(receiver ->
+                        shares.put(receiver, OwnedKeys.shareOf(route, receiver).encode()));
+        return shares;
     }
 }

@@ -52,8 +52,8 @@ final class HostedCourier implements MessageSender.Network, ReplicaFeed.Sink {
         this.replica = replica;
         this.shard = replica.descriptor().shard();
         this.client = client;
-        this.destinations = new Destinations(shard, routes);
         this.peers = peers;
+        this.destinations = new Destinations(replica, routes, this::hasSent);
         this.wake = wake;
         this.sender = sender;
         this.courier = sender.courier(shard, this);

@@ -8,12 +8,12 @@ import io.quorate.statemachine.kv.KvQuery;
 import io.quorate.statemachine.kv.client.KvClient;
 import io.quorate.statemachine.route.RouteJson;
 import io.quorate.topology.ShardId;
-import io.quorate.topology.route.HashRing;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.log.Bytes;
-import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -31,26 +31,7 @@ final class KnownRoutes {
     private static final long MIN_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     /** @param askedNanos when the read began */
-    record Reading(List<Route> routes, long askedNanos) {
-        /** Returns the routes by which a shard may send: those with the most shards among its own, or else one to itself. */
-        List<Route> of(ShardId shard) {
-            List<Route> own = routes.stream()
-                    .filter(route -> route.shards().contains(shard))
-                    .distinct()
-                    .sorted(Comparator.comparingInt(route -> -route.shards().size()))
-                    .toList();
-            return own.isEmpty()
-                    ? List.of(new HashRing(List.of(shard)))
-                    : own.stream()
-                            .filter(route ->
-                                    route.shards().size() == own.get(0).shards().size())
-                            .toList();
-        }
-
-        boolean has(ShardId shard) {
-            return routes.stream().anyMatch(route -> route.shards().contains(shard));
-        }
-    }
+    record Reading(Map<String, Route> routes, long askedNanos) {}
 
     private final Supplier<QuorateClient> client;
     private final Runnable onRead;
@@ -79,11 +60,11 @@ final class KnownRoutes {
             reading = KvClient.of(client.get().shard(ShardId.METADATA))
                     .scanAsync(KvQuery.prefix(Bytes.utf8(RouteJson.PREFIX)), Integer.MAX_VALUE)
                     .thenAccept(entries -> {
-                        last = Optional.of(new Reading(
-                                entries.stream()
-                                        .flatMap(entry -> parse(entry).stream())
-                                        .toList(),
-                                now));
+                        Map<String, Route> routes = new TreeMap<>();
+                        entries.forEach(entry -> parse(entry)
+                                .ifPresent(route ->
+                                        routes.put(entry.key().utf8().substring(RouteJson.PREFIX.length()), route)));
+                        last = Optional.of(new Reading(routes, now));
                         onRead.run();
                     })
                     .whenComplete((done, failure) -> {

@@ -4,6 +4,7 @@ import static io.quorate.statemachine.cluster.protocol.AdminOperation.EMPTY;
 
 import io.quorate.statemachine.cluster.admin.EngineChecks;
 import io.quorate.statemachine.cluster.admin.KeyClaims;
+import io.quorate.statemachine.cluster.admin.MessageSenders;
 import io.quorate.statemachine.cluster.admin.ShardCreation;
 import io.quorate.statemachine.cluster.metadata.ShardInfo;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
@@ -229,6 +230,7 @@ public final class ClusterTopology {
             begins.accept(step);
             if (sends.indexOf(step) == 0) {
                 sends.forEach(send -> send(send, sends, false));
+                keepDestinations(sends);
             }
             apply(step, sends, members);
         }
@@ -250,6 +252,14 @@ public final class ClusterTopology {
      */
     public void claimKeys(ShardId shard) {
         new KeyClaims(calls, admin.progress()).run(shard);
+    }
+
+    private void keepDestinations(List<Step.Send> sends) {
+        Map<String, Route> before = routes().routes();
+        Map<String, Route> after = new TreeMap<>(before);
+        sends.forEach(
+                send -> after.compute(send.route(), (name, old) -> send.to().orElse(null)));
+        new MessageSenders(calls).prepare(before, after, admin.progress());
     }
 
     private void apply(Step step, List<Step.Send> sends, PlannedMembers members) {

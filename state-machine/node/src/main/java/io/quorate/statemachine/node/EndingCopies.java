@@ -1,5 +1,7 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.cluster.admin.MessageSenders;
+import io.quorate.statemachine.cluster.admin.UndeliveredMessages;
 import io.quorate.statemachine.cluster.metadata.ShardRecord;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.SlotInfo;
 import io.quorate.statemachine.cluster.protocol.AdminReplies.StandbyProgress;
@@ -52,7 +54,7 @@ public record EndingCopies(ClusterCalls calls, ShardId shard) {
     /**
      * Does the same, and completes the archives.
      *
-     * @throws AdminException {@code REFUSED} if the shard has no successor and its archive lacks entries, unless the removal is forced
+     * @throws AdminException {@code REFUSED} if the shard has no successor and its archive lacks entries or messages are undelivered, unless the removal is forced
      */
     List<String> beforeRemoval(boolean force) {
         Optional<ShardDescriptor> descriptor = activeLog();
@@ -72,6 +74,11 @@ public record EndingCopies(ClusterCalls calls, ShardId shard) {
                     "shard " + shard + " is not removed, because it may have the last copy of writes: "
                             + String.join("; ", warnings)
                             + ". Let the archive return and catch up, or force the removal (--force) to give them up");
+        }
+        if (MessageSenders.maySend(descriptor.get())
+                && replica.filter(it -> hasSuccessor(it.status(), descriptor.get()))
+                        .isEmpty()) {
+            warnings.addAll(new UndeliveredMessages(calls, List.of(shard)).beforeRemoval(force));
         }
         return warnings;
     }

@@ -78,16 +78,7 @@ public final class KeyClaims {
         } else if (calls.awaitLeaderOrMaster(shard, calls.deadline()).isMultiMaster()) {
             throw refusal(shard, "uses gossip, and this needs Raft or Paxos");
         }
-        LogState state = awaitCheck(shard);
-        Optional<OwnedKeys.Rule> rule = state.keys().missingRule(shard, routes);
-        if (rule.isEmpty()) {
-            return;
-        }
-        obstacle(shard, state).ifPresent(why -> {
-            throw refusal(shard, why);
-        });
-        begin(shard, rule.get());
-        if (awaitCheck(shard).keys().missingRule(shard, routes).isPresent()) {
+        if (!claim(shard, routes)) {
             throw new AdminException(
                     AdminError.FAILED,
                     "shard " + shard
@@ -99,6 +90,20 @@ public final class KeyClaims {
                             + " Only then 'quorate shards trim "
                             + shard + "' drops that data here");
         }
+    }
+
+    /** Returns false if the shard holds data of keys that these routes send elsewhere. */
+    boolean claim(ShardId shard, Collection<Route> routes) {
+        LogState state = awaitCheck(shard);
+        Optional<OwnedKeys.Rule> rule = state.keys().missingRule(shard, routes);
+        if (rule.isEmpty()) {
+            return true;
+        }
+        obstacle(shard, state).ifPresent(why -> {
+            throw refusal(shard, why);
+        });
+        begin(shard, rule.get());
+        return awaitCheck(shard).keys().missingRule(shard, routes).isEmpty();
     }
 
     private Optional<String> obstacle(ShardId shard, LogState state) {

@@ -32,6 +32,7 @@ import io.quorate.statemachine.cluster.protocol.HandOverOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.protocol.MemberOps;
 import io.quorate.statemachine.cluster.protocol.NodeOps;
+import io.quorate.statemachine.cluster.protocol.PendingOps;
 import io.quorate.statemachine.cluster.protocol.RepairOps;
 import io.quorate.statemachine.cluster.protocol.ShardOps;
 import io.quorate.statemachine.cluster.protocol.ShardRequest;
@@ -233,6 +234,15 @@ public final class NodeOperations implements AdminHandler {
                 (request, call) ->
                         new Logged(await("checkpoint", replica(request.shard()).checkpoint(timeout(call)))));
         serve(LogOps.DIGEST, this::digest);
+        onShard(PendingOps.COUNT, PendingOperations::count);
+        onShard(
+                PendingOps.SAVE,
+                (shard, request, timeout) -> PendingOperations.save(
+                        shard,
+                        request,
+                        timeout,
+                        node.identity().node(),
+                        shards().space().undelivered()));
         serve(LogOps.VERIFY, request -> VerifyOperations.answer(shards(), replica(request.shard()), request));
         serve(LogOps.TAIL, request -> TailOperations.tail(shard(request), request));
         serve(LogOps.OUTCOMES, request -> OutcomeOperations.answer(shard(request), request, unread));

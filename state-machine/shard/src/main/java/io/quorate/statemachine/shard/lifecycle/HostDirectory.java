@@ -32,6 +32,7 @@ import java.util.stream.Stream;
  *   live/GROUP/            running state; rebuilt from checkpoint and log at every start
  *   committed/GROUP/       committed entries in segments, while replication slots need them
  *   preloaded/GROUP/       what a restored shard is to begin with ({@link FirstState})
+ *   undelivered/           messages that were saved before a forced removal; only an operator deletes them
  * </pre>
  */
 final class HostDirectory {
@@ -63,6 +64,10 @@ final class HostDirectory {
         boolean elsewhere =
                 Files.isDirectory(given.resolve("raft")) && !(Files.exists(byName) && Files.isSameFile(given, byName));
         return elsewhere ? given.toRealPath() : byName;
+    }
+
+    Path undelivered() {
+        return root.resolve("undelivered");
     }
 
     Path engine(String name) {

@@ -199,4 +199,9 @@ public final class HostSpace {
     private static boolean isClosed(HostedShard replica) {
         return replica.status().problemKind().equals(Optional.of(ReplicaProblem.Kind.CLOSED));
     }
+
+    /** Returns the directory for saved messages, which may not exist yet. */
+    public Path undelivered() {
+        return directory.undelivered();
+    }
 }

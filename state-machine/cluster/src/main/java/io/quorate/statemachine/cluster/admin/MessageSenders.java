@@ -1,0 +1,122 @@
+package io.quorate.statemachine.cluster.admin;
+
+import io.quorate.statemachine.cluster.metadata.ShardRecord;
+import io.quorate.statemachine.cluster.protocol.AdminOperation;
+import io.quorate.statemachine.cluster.protocol.HandOverOps;
+import io.quorate.statemachine.cluster.protocol.LogOps;
+import io.quorate.statemachine.cluster.protocol.PendingOps;
+import io.quorate.statemachine.cluster.protocol.PendingOps.Sender;
+import io.quorate.statemachine.cluster.protocol.ShardRequest;
+import io.quorate.statemachine.cluster.rpc.ClusterCalls;
+import io.quorate.statemachine.cluster.status.ReplicaStatus;
+import io.quorate.statemachine.service.AdminError;
+import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.Peer;
+import io.quorate.topology.ShardDescriptor;
+import io.quorate.topology.ShardId;
+import io.quorate.topology.route.Route;
+import io.quorate.topology.route.SendingRoutes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** The shards of a cluster that may send messages. It guards their routes, so that each message keeps its one destination. Blocking. */
+public final class MessageSenders {
+    private final ClusterCalls calls;
+    private final Map<ShardId, ShardDescriptor> shards = new TreeMap<>();
+
+    public MessageSenders(ClusterCalls calls) {
+        this.calls = calls;
+        calls.shards(calls.deadline()).stream()
+                .filter(record -> record.state() == ShardRecord.State.ACTIVE && !record.split())
+                .map(ShardRecord::descriptor)
+                .filter(MessageSenders::maySend)
+                .forEach(shard -> shards.put(shard.shard(), shard));
+    }
+
+    public static boolean maySend(ShardDescriptor shard) {
+        return !EngineChecks.isBuiltIn(shard.application())
+                && !shard.consensus().isMultiMaster();
+    }
+
+    Optional<ShardDescriptor> find(ShardId shard) {
+        return Optional.ofNullable(shards.get(shard));
+    }
+
+    /**
+     * Checks a change of the routes. A shard that has sent to itself so far claims its keys now, so that no courier with the old routes can
+     * deliver the others' keys there.
+     *
+     * @throws AdminException {@code REFUSED} if the change would divert messages, or a shard that may send them does not answer
+     */
+    public void prepare(Map<String, Route> before, Map<String, Route> after, Consumer<String> progress) {
+        for (ShardId shard : shards.keySet()) {
+            Optional<String> conflict = new SendingRoutes(shard, before).conflictAfter(new SendingRoutes(shard, after));
+            conflict.or(() -> SendingRoutes.diversion(shard, before, after, shards.keySet()))
+                    .ifPresent(why -> {
+                        Sender sender = count(shard, Optional.empty())
+                                .or(() -> askRelease08(shard))
+                                .orElseThrow(
+                                        () -> new AdminException(
+                                                AdminError.REFUSED,
+                                                "shard " + shard
+                                                        + " does not answer, and this change would divert any messages that it sends; start it or remove it first"));
+                        if (sender.inUse() && (conflict.isPresent() || !sender.standby())) {
+                            throw new AdminException(AdminError.REFUSED, why);
+                        }
+                    });
+        }
+        for (ShardId shard : shards.keySet()) {
+            if (new SendingRoutes(shard, before).byName().isEmpty()
+                    && new SendingRoutes(shard, after)
+                            .route()
+                            .filter(route -> route.shards().size() > 1)
+                            .flatMap(route -> count(shard, Optional.empty()))
+                            .filter(sender -> sender.sentToItself() && !sender.standby())
+                            .isPresent()
+                    && !new KeyClaims(calls, progress).claim(shard, after.values())) {
+                throw new AdminException(
+                        AdminError.REFUSED,
+                        "shard " + shard
+                                + " has sent its messages to itself, and holds data of keys whose messages the route would send elsewhere."
+                                + " Declare a route with this shard alone, and divide it with 'quorate shards split'");
+            }
+        }
+    }
+
+    /** A leader of release 0.8 tells only whether it exchanges messages. */
+    private Optional<Sender> askRelease08(ShardId shard) {
+        try {
+            HandOverOps.LogState state = ask(HandOverOps.STATE, new LogOps.Of(shard));
+            return Optional.of(new Sender(state.exchangesMessages().orElse(false), false, state.standby(), List.of()));
+        } catch (AdminException silent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Returns empty if no replica tells. */
+    Optional<Sender> count(ShardId shard, Optional<Route> route) {
+        try {
+            return Optional.of(ask(PendingOps.COUNT, new PendingOps.Count(shard, route)));
+        } catch (AdminException silent) {
+            return Optional.empty();
+        }
+    }
+
+    /** Asks the leader or, because a shard is often removed for lack of one, the member that has applied the most. */
+    <Q extends ShardRequest, R> R ask(AdminOperation<Q, R> operation, Q request) {
+        record Member(Peer peer, ReplicaStatus status) {}
+        Member best = shards.get(request.shard()).peers().stream()
+                .filter(peer -> peer.role().holdsData())
+                .flatMap(
+                        peer -> calls.replicaOn(request.shard(), peer).map(status -> new Member(peer, status)).stream())
+                .max(Comparator.comparingLong((Member it) -> it.status().appliedLsn())
+                        .thenComparing(it -> it.status().leads()))
+                .orElseThrow(() ->
+                        new AdminException(AdminError.FAILED, "no replica of shard " + request.shard() + " answers"));
+        return calls.call(best.peer(), operation, request, calls.timeout());
+    }
+}
