@@ -158,6 +158,7 @@ class CommandAnswersTest {
                 "tables list events",
                 "tables call events Request",
                 "tables refused events",
+                "tables lost events",
                 "tables get events t k",
                 "tables scan events t",
                 "tables export events t --save " + directory.resolve("rows"),

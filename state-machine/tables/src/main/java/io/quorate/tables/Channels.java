@@ -2,7 +2,6 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateTransaction;
 import io.quorate.statemachine.app.StateView;
-import io.quorate.statemachine.route.MessageSender;
 import io.quorate.tables.codec.TupleWriter;
 import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.LedgerKeys;
@@ -18,6 +17,8 @@ import io.quorate.tables.wire.Messages.Rewind;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LogEntry;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 
 /** A sender's account of what each receiver has confirmed, and the repair of a receiver that has gone back. */
 final class Channels {
+    /** The messages of one origin in the channel with some keys. */
+    private record Flow(UUID origin, Bytes keys) {}
+
     private Channels() {}
 
     private static Bytes key(UUID log, Bytes keys) {
@@ -44,6 +48,14 @@ final class Channels {
 
     private static void store(StateTransaction transaction, Channel channel) {
         transaction.put(key(channel.receiver().log(), channel.keys()), Channel.CODEC.encode(channel));
+    }
+
+    /** Returns the last message that has left the queue through some channels to one log. */
+    static Optional<Tally> lastDelivered(StateView view, UUID log, List<Bytes> channels) {
+        return channels.stream()
+                .flatMap(keys -> view.get(key(log, keys)).stream())
+                .flatMap(row -> Channel.CODEC.decode(row).delivered().stream())
+                .max(Comparator.comparing(tally -> tally.last().id()));
     }
 
     /** Counts and keeps messages that have left the queue. */
@@ -100,28 +112,37 @@ final class Channels {
             return Optional.empty();
         }
         Marks marks = Marks.of(command.marks());
-        Predicate<Bytes> keys = MessageSender.decodeKeys(command.keys());
+        // A half speaks for its sibling too, because both have the marks of their parent.
+        List<Channel> channels = Ledger.channelsTo(
+                Ledger.channels(transaction), Optional.of(command.receiver().log()), command.keys());
+        Map<Flow, Position> kept = new HashMap<>();
+        channels.forEach(channel -> channel.delivered().stream()
+                .filter(tally -> !marks.reach(tally))
+                .forEach(tally -> kept.put(
+                        new Flow(tally.origin(), channel.keys()),
+                        marks.tally(tally.origin(), channel.keys())
+                                .map(Tally::last)
+                                .orElse(Position.NONE))));
         List<Message> lacking = new ArrayList<>();
         MessageJournal.Step step = MessageJournal.SENT.read(transaction, command.fromRow());
         for (MessageJournal.Stored stored : step.rows()) {
-            if (stored.row().peer().log().equals(command.receiver().log())) {
+            MessageJournal.Row row = stored.row();
+            if (row.peer().log().equals(command.receiver().log())) {
                 List<Message> left = new ArrayList<>();
-                for (Message message : stored.row().messages()) {
-                    Bytes key = Handler.routingKeyOf(message.request());
-                    boolean lacks = keys.test(key) && !marks.reach(message.origin(), Position.of(message), key);
+                for (Message message : row.messages()) {
+                    Position position = Position.of(message);
+                    boolean lacks =
+                            position.isAfter(kept.getOrDefault(new Flow(message.origin(), row.keys()), position));
                     (lacks ? lacking : left).add(message);
                 }
-                if (left.size() < stored.row().messages().size()) {
+                if (left.size() < row.messages().size()) {
                     MessageJournal.SENT.shorten(transaction, stored, left);
                 }
             }
         }
         MessageQueue.restore(transaction, lacking, step.next().isEmpty());
         if (step.next().isEmpty()) {
-            Ledger.channels(transaction).stream()
-                    .filter(channel ->
-                            channel.receiver().log().equals(command.receiver().log()))
-                    .forEach(channel -> lower(channel, command, marks, entry, transaction));
+            channels.forEach(channel -> lower(channel, command, marks, entry, transaction));
         }
         return step.next();
     }
@@ -129,7 +150,7 @@ final class Channels {
     /** Lowers a channel to what its receiver has, and records what the sender has forgotten beyond that. */
     private static void lower(
             Channel channel, Rewind command, Marks marks, LogEntry entry, StateTransaction transaction) {
-        Predicate<Tally> lacks = Ledger.concerning(channel, command.keys()).and(tally -> !marks.reach(tally));
+        Predicate<Tally> lacks = tally -> !marks.reach(tally);
         Function<Tally, Optional<Tally>> had = tally -> marks.tally(tally.origin(), channel.keys());
         channel.forgotten().stream()
                 .filter(lacks)

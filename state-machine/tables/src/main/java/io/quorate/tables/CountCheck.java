@@ -6,6 +6,7 @@ import io.quorate.tables.messages.Imbalance;
 import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.Marks;
 import io.quorate.tables.messages.RouteAudit;
+import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.OriginMarks;
 import io.quorate.tables.wire.Counts.Peer;
@@ -30,6 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Compares a shard's counts with those of its route, and mends or names each difference. Every step is a command that may be repeated, so a
@@ -45,8 +47,13 @@ record CountCheck(ShardId self, Network network) {
     private static final long MAX_BYTES = 1L << 30;
     private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
 
-    /** The ledgers of the sender and then of one receiver. That is empty if the receiver is below feature level 13. */
-    record Compared(Ledger own, Optional<Ledger> peer) {}
+    /**
+     * The ledgers of the sender and then of one receiver.
+     *
+     * @param peer empty if the receiver is below feature level 13
+     * @param channels the keys of the sender's channels to it
+     */
+    record Compared(Ledger own, Optional<Ledger> peer, List<Bytes> channels) {}
 
     /** A step has failed for a reason that an operator can read. */
     private static final class Obstacle extends RuntimeException {
@@ -85,20 +92,29 @@ record CountCheck(ShardId self, Network network) {
                 .thenCompose(answer -> introduced(receiver, Ledger.decode(answer.value())))
                 .exceptionallyCompose(failure -> uncounted(receiver, failure))
                 .thenCompose(peer -> {
-                    List<Tally> delivered = Ledger.deliveredTo(own.channels(), peer.flatMap(Ledger::log), keys);
+                    List<Channel> channels = Ledger.channelsTo(own.channels(), peer.flatMap(Ledger::log), keys);
+                    List<Tally> delivered = channels.stream()
+                            .flatMap(channel -> channel.delivered().stream())
+                            .toList();
+                    Compared compared = new Compared(
+                            own,
+                            peer,
+                            Stream.concat(Stream.of(keys), channels.stream().map(Channel::keys))
+                                    .distinct()
+                                    .toList());
                     if (peer.isEmpty() && !delivered.isEmpty()) {
                         throw new Obstacle(
                                 "it is below feature level 13 again; run 'quorate shards upgrade " + receiver + "'");
                     } else if (peer.isEmpty()
                             || delivered.stream().allMatch(Marks.of(peer.get().marks())::reach)) {
-                        return CompletableFuture.completedFuture(new Compared(own, peer));
+                        return CompletableFuture.completedFuture(compared);
                     }
                     Peer behind = new Peer(peer.get().log().orElseThrow(), receiver.value(), 0);
                     List<OriginMarks> marks = peer.get().marks().stream()
                             .filter(of -> own.sent().stream()
                                     .anyMatch(sent -> sent.origin().equals(of.origin())))
                             .toList();
-                    return rewind(behind, keys, marks, 0).thenApply(done -> new Compared(own, peer));
+                    return rewind(behind, keys, marks, 0).thenApply(done -> compared);
                 });
     }
 

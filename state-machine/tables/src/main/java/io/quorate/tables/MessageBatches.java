@@ -2,9 +2,7 @@ package io.quorate.tables;
 
 import io.quorate.statemachine.app.StateView;
 import io.quorate.statemachine.route.MessageSender;
-import io.quorate.tables.messages.Ledger;
 import io.quorate.tables.messages.QueueHead;
-import io.quorate.tables.wire.Counts.Channel;
 import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages.Batch;
 import io.quorate.tables.wire.Messages.Collect;
@@ -61,11 +59,10 @@ final class MessageBatches {
             more = full || queueGoesOn;
         }
 
-        Batch batch(List<Channel> channels) {
-            Optional<Tally> settled = messages.isEmpty() || cursor.receiver().isEmpty()
-                    ? Optional.empty()
-                    : Ledger.deliveredTo(channels, cursor.receiver(), cursor.keys()).stream()
-                            .max(Comparator.comparing(tally -> tally.last().id()));
+        Batch batch(StateView view) {
+            Optional<Tally> settled = cursor.receiver()
+                    .filter(any -> !messages.isEmpty())
+                    .flatMap(log -> Channels.lastDelivered(view, log, cursor.channels()));
             return new Batch(messages, last, more, settled);
         }
     }
@@ -103,9 +100,7 @@ final class MessageBatches {
             new MessageBatches(open).scan(view);
             open.removeIf(filling -> filling.last != null);
         }
-        List<Channel> channels =
-                all.stream().anyMatch(filling -> !filling.messages.isEmpty()) ? Ledger.channels(view) : List.of();
-        return all.stream().map(filling -> filling.batch(channels)).toList();
+        return all.stream().map(filling -> filling.batch(view)).toList();
     }
 
     /** Reads on from the first cursor, and finishes each batch whose cursor it reaches. */

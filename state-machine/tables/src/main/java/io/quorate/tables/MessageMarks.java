@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What a receiver remembers in order to recognize a repeat, while it applies one batch. A mark says that all messages of an origin for some
@@ -97,17 +98,19 @@ final class MessageMarks {
      */
     private void checkContinues(Deliver batch, Peer sender) {
         Message first = handled.get(0);
-        int index = batch.messages().indexOf(first);
-        Optional<Tally> before = index == 0
-                ? batch.before()
-                : Optional.of(Channels.tallyOf(batch.messages().get(index - 1), 0));
-        before.filter(tally -> tally.origin().equals(first.origin())).ifPresent(tally -> marks.find(
-                        tally.origin(), batch.keys())
-                .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(tally.last()))
-                .ifPresent(mark -> MessageLosses.undone(
-                        new Disown(tally.origin(), tally.last(), mark.lastValid(), sender.shard(), "", mark.count()),
-                        entry,
-                        transaction)));
+        UUID origin = first.origin();
+        // After a rewind, a batch may repeat messages from before its predecessor.
+        Optional<Position> before = Stream.concat(
+                        batch.before().filter(tally -> tally.origin().equals(origin)).map(Tally::last).stream(),
+                        batch.messages().stream()
+                                .takeWhile(message -> !message.equals(first))
+                                .filter(message -> message.origin().equals(origin))
+                                .map(Position::of))
+                .reduce(Position::max);
+        before.ifPresent(last -> marks.find(origin, batch.keys())
+                .filter(mark -> mark.sender().isPresent() && mark.lastValid().isAfter(last))
+                .map(mark -> new Disown(origin, last, mark.lastValid(), sender.shard(), "", mark.count()))
+                .ifPresent(undone -> MessageLosses.undone(undone, entry, transaction)));
     }
 
     /** Records undone messages, unless the marks have changed since the courier read them. */

@@ -118,7 +118,10 @@ class GoingBackTest {
         Set<String> expected = new TreeSet<>(sent());
         assertThat(listed).as(what).noneMatch(expected::contains);
         expected.addAll(listed);
-        assertThat(received).as(what).containsExactlyInAnyOrderElementsOf(expected);
+        assertThat(received.stream().filter(text -> !expected.remove(text)))
+                .as(what + ", neither sent nor listed, or repeated")
+                .isEmpty();
+        assertThat(expected).as(what + ", not applied").isEmpty();
         received.stream()
                 .collect(Collectors.groupingBy(text -> text.substring(0, text.lastIndexOf(' '))))
                 .values()
@@ -128,7 +131,9 @@ class GoingBackTest {
 
     @Test
     void afterShardsGoBackEachMessageIsAppliedOnceOrIsListed() {
-        for (long seed = 0; seed < Long.getLong("quorate.seeds", 30); seed++) {
+        long first = Long.getLong("quorate.seed", 0);
+        for (long seed = first; seed < first + Long.getLong("quorate.seeds", 30); seed++) {
+            posted = 0;
             route = new ForkableRoute(SCHEMA);
             SplittableRandom random = new SplittableRandom(seed);
             Map<ShardId, List<ForkableShard>> pasts = new HashMap<>();

@@ -76,6 +76,31 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
                     .allMatch(shard::equals));
         }
 
+        /** Equal names count as no move, so each side gets names of its own. */
+        private boolean overlaps(Rule other) {
+            ShardId left = new ShardId("left");
+            ShardId right = new ShardId("right");
+            return renamed(left).anyMatch(own -> other.renamed(right)
+                    .anyMatch(route ->
+                            own.moves(route).getOrDefault(left, Set.of()).contains(right)));
+        }
+
+        private Stream<Route> renamed(ShardId name) {
+            ShardId rest = new ShardId("rest");
+            return routes.stream()
+                    .map(route -> route instanceof KeyRanges ranges
+                            ? new KeyRanges(ranges.ranges().stream()
+                                    .map(range -> new KeyRanges.Range(
+                                            range.from(),
+                                            range.to(),
+                                            range.shard().equals(shard) ? name : rest))
+                                    .toList())
+                            : new HashRing(((HashRing) route)
+                                    .arcs().stream()
+                                            .map(arc -> arc.equals(shard) ? name : rest)
+                                            .toList()));
+        }
+
         /** Returns the other shards of a route all of whose keys this gives away. */
         private Stream<ShardId> refusedIn(Route route) {
             return routes.stream().flatMap(own -> {
@@ -220,6 +245,11 @@ public record OwnedKeys(List<Rule> rules, Stage stage) {
     /** Returns false if a route may send keys that this shard refuses to the name that it has there. */
     public boolean ownsAllOf(Route route, ShardId name) {
         return rules.stream().allMatch(rule -> rule.ownsAll(route, name));
+    }
+
+    /** Returns false if the routes of two rules show that no key is owned by both. */
+    public boolean overlaps(OwnedKeys other) {
+        return rules.stream().allMatch(rule -> other.rules.stream().allMatch(rule::overlaps));
     }
 
     /** Returns true if the owner changes only at {@linkplain #nextBoundary boundaries}. */

@@ -127,4 +127,9 @@ public interface MessageSender {
             throw new IllegalArgumentException(e.getMessage(), e);
         }
     }
+
+    /** Returns true if two receivers share keys, as a shard does with its halves. Both encodings must be well formed. */
+    static boolean overlap(Bytes keys, Bytes others) {
+        return keys.equals(others) || OwnedKeys.decode(keys).overlaps(OwnedKeys.decode(others));
+    }
 }

@@ -11,7 +11,6 @@ import io.quorate.tables.wire.Counts.Load;
 import io.quorate.tables.wire.Counts.Loss;
 import io.quorate.tables.wire.Counts.OriginMarks;
 import io.quorate.tables.wire.Counts.Position;
-import io.quorate.tables.wire.Counts.Tally;
 import io.quorate.tables.wire.Messages;
 import io.quorate.wal.log.Bytes;
 import java.util.ArrayList;
@@ -21,7 +20,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.UUID;
 import java.util.function.BiFunction;
-import java.util.function.Predicate;
 
 /**
  * What one shard has counted of its messages, as a sender and as a receiver. It grows with the route's shards, splits and timelines, and not
@@ -125,25 +123,16 @@ public record Ledger(
         return CODEC.encode(this);
     }
 
-    /** Returns a test for the tallies that the receiver with some keys must have. It may have had other keys when it confirmed them. */
-    public static Predicate<Tally> concerning(Channel channel, Bytes keys) {
-        if (channel.keys().equals(keys)) {
-            return tally -> true;
-        }
-        Predicate<Bytes> owns = MessageSender.decodeKeys(keys);
-        return tally -> owns.test(tally.routingKey());
-    }
-
     /**
-     * Returns the last messages that the receiver with some keys has confirmed.
+     * Returns the channels whose messages the receiver with some keys must have marks for: its own, and those from before its splits.
      *
      * @param receiver its log, or empty for any
      */
-    public static List<Tally> deliveredTo(List<Channel> channels, Optional<UUID> receiver, Bytes keys) {
+    public static List<Channel> channelsTo(List<Channel> channels, Optional<UUID> receiver, Bytes keys) {
         return channels.stream()
                 .filter(channel -> receiver.isEmpty()
                         || receiver.get().equals(channel.receiver().log()))
-                .flatMap(channel -> channel.delivered().stream().filter(concerning(channel, keys)))
+                .filter(channel -> MessageSender.overlap(channel.keys(), keys))
                 .toList();
     }
 }

@@ -316,7 +316,8 @@ final class DefaultActions {
                 List.of(inspect("List the duplicates, and change or delete their rows.", "tables", "list", shard));
             case MESSAGES_PENDING ->
                 List.of(
-                        WAIT.explained("They are delivered once the cause is removed."),
+                        WAIT.explained(
+                                "They are delivered once the cause is removed. Those of a loop end as refused messages."),
                         inspect(
                                 "If only some shards of the route have moved to another cluster, switch over the others too."));
             case MESSAGES_REFUSED ->
