@@ -3,6 +3,7 @@ package io.quorate.cli.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.quorate.cli.command.CommandRun;
 import io.quorate.cli.fixture.LocalCluster;
 import io.quorate.statemachine.app.ShardListener;
 import io.quorate.statemachine.client.OrderedWriter;
@@ -153,6 +154,10 @@ class ValidateAndTrimTest {
 
         assertThat(nodes.printed(0, "shards split " + whole + " --at m --yes --archive " + archives.resolve("halves")))
                 .doesNotContain("shards trim");
+        await("the split has ended the archive").atMost(LocalCluster.TIMEOUT).until(() -> CommandRun.of(
+                        "archive", "list", archives.resolve("archive").toString())
+                .out()
+                .contains("ended in order"));
         nodes.run("restore " + copy + " --archive " + archives.resolve("archive") + " --nodes n1");
         expire(low, "b");
         expire(high, "y");
