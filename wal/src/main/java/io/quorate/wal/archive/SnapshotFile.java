@@ -24,16 +24,19 @@ import java.util.zip.CRC32C;
  * <pre>
  * size  big-endian
  *    .  the objects of the state, one behind the other
+ *    .  in version 2: the {@linkplain Archive#origin origin}
  *    .  {@link ArchiveManifest}
  *  4*N  length of each of these
  *    4  N
- *   18  QUORATE-SNAPSHOT 1
+ *   18  QUORATE-SNAPSHOT 1, or 2
  * </pre>
  */
 public final class SnapshotFile implements ArchiveStore {
     private static final Bytes MAGIC = Bytes.utf8("QUORATE-SNAPSHOT 1");
+    private static final Bytes MAGIC_WITH_ORIGIN = Bytes.utf8("QUORATE-SNAPSHOT 2");
     private static final int TRAILER_BYTES = Integer.BYTES + MAGIC.length();
     private static final String MANIFEST = "manifest/1";
+    private static final String ORIGIN = ArchiveNotes.ORIGIN + 1;
     private static final String STATE = "state";
     /** An object ends with the record that reaches this. A reader has one in memory. */
     private static final int OBJECT_BYTES = 8 << 20;
@@ -45,7 +48,10 @@ public final class SnapshotFile implements ArchiveStore {
     /** Where each object begins, then the manifest, and where that ends. */
     private final long[] offsets;
 
-    private SnapshotFile(BlockFile file, long[] offsets) {
+    private final boolean hasOrigin;
+
+    private SnapshotFile(BlockFile file, long[] offsets, boolean hasOrigin) {
+        this.hasOrigin = hasOrigin;
         this.file = file;
         this.offsets = offsets;
     }
@@ -57,12 +63,13 @@ public final class SnapshotFile implements ArchiveStore {
      */
     public static Optional<Archive> find(BlockFile file) throws IOException {
         long end = file.size() - TRAILER_BYTES;
-        if (end < 0
-                || !Bytes.wrap(file.read(end + Integer.BYTES, MAGIC.length())).equals(MAGIC)) {
+        Bytes magic = end < 0 ? Bytes.EMPTY : Bytes.wrap(file.read(end + Integer.BYTES, MAGIC.length()));
+        boolean hasOrigin = magic.equals(MAGIC_WITH_ORIGIN);
+        if (!hasOrigin && !magic.equals(MAGIC)) {
             return Optional.empty();
         }
         int count = Bytes.wrap(file.read(end, Integer.BYTES)).intAt(0);
-        requireWhole(count > 1 && count <= Math.min(MOST_OBJECTS, end / Integer.BYTES));
+        requireWhole(count > (hasOrigin ? 2 : 1) && count <= Math.min(MOST_OBJECTS, end / Integer.BYTES));
         long index = end - count * Integer.BYTES;
         ByteBuffer lengths = ByteBuffer.wrap(file.read(index, count * Integer.BYTES));
         long[] offsets = new long[count + 1];
@@ -72,7 +79,7 @@ public final class SnapshotFile implements ArchiveStore {
             offsets[i + 1] = offsets[i] + length;
         }
         requireWhole(offsets[count] == index);
-        return Archive.find(new SnapshotFile(file, offsets));
+        return Archive.find(new SnapshotFile(file, offsets, hasOrigin));
     }
 
     private static void requireWhole(boolean fits) throws ArchiveDamagedException {
@@ -84,7 +91,12 @@ public final class SnapshotFile implements ArchiveStore {
     @Override
     public synchronized Bytes get(String name) throws IOException {
         int objects = offsets.length - 2;
-        int number = name.equals(MANIFEST) ? objects : Integer.parseInt(name.substring(name.lastIndexOf('/') + 1));
+        int number =
+                switch (name) {
+                    case MANIFEST -> objects;
+                    case ORIGIN -> objects - 1;
+                    default -> Integer.parseInt(name.substring(name.lastIndexOf('/') + 1));
+                };
         if (number > objects) {
             throw new NoSuchFileException(name);
         }
@@ -93,8 +105,9 @@ public final class SnapshotFile implements ArchiveStore {
 
     @Override
     public List<String> list(String prefix) {
-        List<String> names = new ArrayList<>(List.of(MANIFEST));
-        for (int i = 0; i < offsets.length - 2; i++) {
+        List<String> names = new ArrayList<>(hasOrigin ? List.of(MANIFEST, ORIGIN) : List.of(MANIFEST));
+        int objects = offsets.length - 1 - names.size();
+        for (int i = 0; i < objects; i++) {
             names.add(ArchivePiece.objectName(Kind.STATE, STATE, i));
         }
         return names.stream().filter(name -> name.startsWith(prefix)).toList();
@@ -113,12 +126,19 @@ public final class SnapshotFile implements ArchiveStore {
     /** Makes the bytes of a file of the parts of a state. For one thread. */
     public static final class Writer {
         private final ArchiveManifest empty;
+        private final Optional<Bytes> origin;
         private final CRC32C crc = new CRC32C();
         private final List<Integer> lengths = new ArrayList<>();
         private long bytes;
         private int ofObject;
 
         public Writer(ShardId shard, String application) {
+            this(shard, application, Optional.empty());
+        }
+
+        /** @param origin tells a restore where the shard runs. Release 0.8 cannot read a file that has one */
+        public Writer(ShardId shard, String application, Optional<Bytes> origin) {
+            this.origin = origin;
             this.empty = ArchiveManifest.empty(shard, application);
         }
 
@@ -152,11 +172,16 @@ public final class SnapshotFile implements ArchiveStore {
                     STATE,
                     lengths.size());
             Bytes manifest = empty.with(state, copy.history()).encode();
+            origin.ifPresent(content -> {
+                out.writeBytes(content.toArray());
+                lengths.add(content.length());
+            });
             lengths.add(manifest.length());
             ByteBuffer end = ByteBuffer.allocate(manifest.length() + lengths.size() * Integer.BYTES + TRAILER_BYTES);
             end.put(manifest.buffer());
             lengths.forEach(end::putInt);
-            out.writeBytes(end.putInt(lengths.size()).put(MAGIC.buffer()).array());
+            Bytes magic = origin.isPresent() ? MAGIC_WITH_ORIGIN : MAGIC;
+            out.writeBytes(end.putInt(lengths.size()).put(magic.buffer()).array());
         }
     }
 }

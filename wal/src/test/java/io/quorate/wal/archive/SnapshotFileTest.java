@@ -15,6 +15,7 @@ import io.quorate.wal.ship.ShippedState.Range;
 import io.quorate.wal.ship.ShippedState.Row;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -45,7 +46,11 @@ class SnapshotFileTest {
     }
 
     private static byte[] written(List<ShippedState> parts) {
-        SnapshotFile.Writer writer = new SnapshotFile.Writer(new ShardId("orders"), "kv");
+        return written(parts, Optional.empty());
+    }
+
+    private static byte[] written(List<ShippedState> parts, Optional<Bytes> origin) {
+        SnapshotFile.Writer writer = new SnapshotFile.Writer(new ShardId("orders"), "kv", origin);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         parts.forEach(part -> writer.write(part, out));
         return out.toByteArray();
@@ -78,6 +83,34 @@ class SnapshotFileTest {
             assertThat(manifest.end()).isEqualTo(COPY.lsn());
             assertThat(manifest.history()).isEqualTo(COPY.history());
             assertThat(manifest.pieces().get(0).objects()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void anOriginLiesBeforeTheManifestOfAFileOfVersion2() throws IOException {
+        List<ShippedState> parts = parts(2, 10);
+        byte[] without = written(parts);
+        Bytes old = Bytes.wrap(without);
+        int stateBytes = old.intAt(without.length - 30);
+        int manifestBytes = old.intAt(without.length - 26);
+        byte[] with = ByteBuffer.allocate(without.length + 8)
+                .put(without, 0, stateBytes)
+                .put(Bytes.utf8("here").buffer())
+                .put(without, stateBytes, manifestBytes)
+                .putInt(stateBytes)
+                .putInt(4)
+                .putInt(manifestBytes)
+                .putInt(3)
+                .put(Bytes.utf8("QUORATE-SNAPSHOT 2").buffer())
+                .array();
+
+        assertThat(written(parts, Optional.of(Bytes.utf8("here")))).isEqualTo(with);
+        assertThat(read(with)).contains(parts);
+        try (BlockFile file = open(with)) {
+            assertThat(SnapshotFile.find(file).orElseThrow().origin()).contains(Bytes.utf8("here"));
+        }
+        try (BlockFile file = open(without)) {
+            assertThat(SnapshotFile.find(file).orElseThrow().origin()).isEmpty();
         }
     }
 

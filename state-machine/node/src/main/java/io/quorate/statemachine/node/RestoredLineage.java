@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 
-/** Makes a shard that is restored from an archive a side of its original's family, or an independent copy. It may be repeated. Blocking. */
+/** Makes a shard that is restored from an archive or a snapshot a side of its original's family, or an independent copy. It may be repeated. Blocking. */
 record RestoredLineage(ClusterCalls calls, Archive archive, ShardDescriptor shard) {
     /** The leader runs an earlier release, the caller may manage only some shards, or the leader cannot read the family. */
     private static final Set<AdminError> REFUSALS =
@@ -33,7 +33,7 @@ record RestoredLineage(ClusterCalls calls, Archive archive, ShardDescriptor shar
             origin = readOrigin()
                     .filter(found -> key.equals(Optional.of(found.saved().key())));
         } catch (IOException e) {
-            damage = Optional.of("the archive's note of its origin cannot be read (" + e.getMessage() + ")" + CHECK);
+            damage = Optional.of("the note of its origin cannot be read (" + e.getMessage() + ")" + CHECK);
         }
         boolean isAtHome = origin.map(found -> found.cluster().equals(shard.cluster()))
                 .orElseGet(() -> RestoreProgress.hadThisName(archive.manifest().history(), shard));
@@ -56,7 +56,7 @@ record RestoredLineage(ClusterCalls calls, Archive archive, ShardDescriptor shar
 
     private String adopt(ArchiveOrigin origin) {
         return tell(LineageOperations.ADOPT, new LineageOperations.Adopt(origin.cluster(), origin.families()))
-                .orElse("the archive is of another cluster, " + origin.cluster()
+                .orElse("the original is in another cluster, " + origin.cluster()
                         + ", which this restore does not stop; if that cluster still runs, it takes writes too");
     }
 

@@ -281,7 +281,7 @@ public final class NodeOperations implements AdminHandler {
         serve(LogOps.HELD, request -> ForkOperations.held(shard(request), request.last(), shippers, node.lineage()));
         SnapshotOperations snapshots =
                 new SnapshotOperations(() -> shards().executors().threads());
-        onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, timeout));
+        onShard(LogOps.BEGIN_SNAPSHOT, (shard, request, timeout) -> snapshots.begin(shard, node.lineage(), timeout));
         serve(LogOps.READ_SNAPSHOT, snapshots::read);
         serve(LogOps.END_SNAPSHOT, snapshots::end);
         add(

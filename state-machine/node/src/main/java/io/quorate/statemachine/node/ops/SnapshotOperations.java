@@ -6,6 +6,9 @@ import io.quorate.statemachine.cluster.protocol.AdminOperation.Empty;
 import io.quorate.statemachine.cluster.protocol.BackupOps;
 import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.HostedShard;
+import io.quorate.statemachine.lineage.ArchiveOrigin;
+import io.quorate.statemachine.lineage.HostedView;
+import io.quorate.statemachine.lineage.LineageKeeper;
 import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
@@ -20,6 +23,7 @@ import io.quorate.wal.log.Ordering;
 import io.quorate.wal.log.ReadConsistency;
 import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.ship.ShippedState;
 import io.quorate.wal.ship.StateRecords;
 import java.io.ByteArrayOutputStream;
@@ -62,7 +66,7 @@ final class SnapshotOperations {
     }
 
     /** Everything that was committed before is in it. Answers {@code {id}}, for the other operations. */
-    LogOps.Snapshot begin(HostedShard shard, Duration timeout) {
+    LogOps.Snapshot begin(HostedShard shard, Optional<LineageKeeper> lineage, Duration timeout) {
         VersionOperations.checkLeads(shard);
         ShardId name = shard.descriptor().shard();
         if (shard.shipping().standing().standby()) {
@@ -76,10 +80,13 @@ final class SnapshotOperations {
         if (shard.status().applied().value() == 0) {
             throw new AdminException("REFUSED", "shard " + name + " has no entry yet: there is nothing to keep");
         }
+        Optional<Bytes> origin = lineage.filter(any -> shard.status().versions().featureLevel() >= VersionSupport.SERVICES)
+                .flatMap(keeper -> keeper.adoption().originOf(new HostedView(shard)))
+                .map(ArchiveOrigin::encode);
         return start(
                 shard,
                 PAGE_BYTES,
-                new SnapshotFile.Writer(name, shard.descriptor().application())::write);
+                new SnapshotFile.Writer(name, shard.descriptor().application(), origin)::write);
     }
 
     /** Begins a copy whose pages hold only the state's records. The shard may also be a standby or a gossip shard. */
