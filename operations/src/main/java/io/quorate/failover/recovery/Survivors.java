@@ -44,8 +44,8 @@ final class Survivors {
     static final String METADATA_LOST =
             "no survivor had the metadata, so its nodes, shards, members and skipped entries come from the survivors."
                     + " Its routes, zones, drain marks, failover settings and list of split shards cannot be rebuilt:"
-                    + " apply your saved topology, and enable failover again. Possible losses that nobody had acknowledged,"
-                    + " and archives that had ended, are no longer reported."
+                    + " apply your saved topology, and enable failover again. A possible loss or an ended archive"
+                    + " that only lost nodes knew of, as from their last 10 s, is no longer reported."
                     + " A shard that only lost nodes had is no longer listed,"
                     + " nor is what they had set aside ('quorate salvage list --data-directory DIR')."
                     + " The feature level becomes the newest that the survivors have";
