@@ -30,6 +30,7 @@ import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.VersionSupport;
+import io.quorate.wal.ship.LogLife;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -265,7 +266,14 @@ final class BackupRestore {
                 .collect(Collectors.toCollection(ArrayList::new));
         for (SavedShard saved : scope.shards()) {
             if (!existing.contains(saved.name())) {
-                standInForFamily(saved).ifPresent(families::add);
+                boolean demoted = isDemoted(saved);
+                if (demoted) {
+                    Side side = new Side(backup.manifest().cluster(), saved.name());
+                    families.replaceAll(family -> family.afterDemotionOf(side));
+                }
+                if (demoted || !saved.standby()) {
+                    standInForFamily(saved).ifPresent(families::add);
+                }
             }
         }
         if (families.isEmpty()) {
@@ -285,11 +293,24 @@ final class BackupRestore {
         }
     }
 
+    /** Returns true for a standby whose last timeline is its own. */
+    private boolean isDemoted(SavedShard saved) throws IOException {
+        if (!saved.standby() || saved.state().isEmpty()) {
+            return false;
+        }
+        List<LogLife> timelines =
+                backup.open(saved, bytes -> {}).manifest().history().lives();
+        return !timelines.isEmpty()
+                && timelines
+                        .get(timelines.size() - 1)
+                        .group()
+                        .equals(saved.descriptor().groupId());
+    }
+
     /** A primary of another cluster that has no family is found at the addresses of the backup's shards. */
     private Optional<SavedFamily> standInForFamily(SavedShard saved) throws IOException {
         BackupManifest manifest = backup.manifest();
-        if (saved.standby()
-                || saved.state().isEmpty()
+        if (saved.state().isEmpty()
                 || saved.descriptor().consensus().isMultiMaster()
                 || RestoredProtection.hasFamily(manifest, saved)
                 || manifest.cluster().equals(admin.cluster().orElseThrow())) {

@@ -9,6 +9,7 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.host.ShardShipping;
 import io.quorate.statemachine.node.ClusterAdmin;
 import io.quorate.statemachine.node.NodeModules;
+import io.quorate.statemachine.node.ShardRestore;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.DirectoryArchiveStore;
@@ -248,10 +249,19 @@ class LineageTest {
     @Test
     void aBackupInAnotherClusterIsACopyWhileItsOriginalServesAndFencedOnceThatIsSuperseded() throws IOException {
         String fromArchive = archive("s");
+        nodes.run("shards create moved --replicas 1" + atA);
+        nodes.run("kv put moved first written" + atA);
+        nodes.run("standby demote moved --yes" + atA);
         nodes.run("backup create " + directory.resolve("backups") + atA);
         start("c");
         nodes.run("init --voters 1" + atC);
         nodes.run(restore + atC);
+        // A demoted shard no longer serves, so its restored shard is no test copy.
+        nodes.run("standby promote moved --yes" + atC);
+        nodes.run("kv put moved second restored" + atC);
+        nodes.run("standby promote moved --yes" + atA);
+        awaitFinding("moved", "standby rejoin moved", atC);
+        nodes.run("shards remove moved --yes" + atC);
         nodes.stop("a");
         nodes.run("standby attach s " + addresses.get(1) + atC);
         awaitFinding("follows its original, shard s", "slots drop s standby", atC);
@@ -285,7 +295,12 @@ class LineageTest {
         start("c");
         nodes.run("init --voters 1" + atC);
         nodes.run(archive("drill") + atC);
+        SavedSnapshots snapshots = new SavedSnapshots(nodes, directory);
+        snapshots.save("snapped", addresses.get(0));
+        snapshots.save("tested", addresses.get(0));
         nodes.stop("a");
+        snapshots.restore("snapped", addresses.get(2), steps -> steps);
+        snapshots.restore("tested", addresses.get(2), ShardRestore::independent);
         nodes.run(restore + atC);
         nodes.run(fromArchive + atC);
         giveUpTheStandby(atC);
@@ -296,11 +311,11 @@ class LineageTest {
             await().atMost(LocalCluster.TIMEOUT)
                     .untilAsserted(() -> assertThat(nodes.attempt("status" + at).out())
                             .contains("two_sides", "also takes writes")
-                            .contains("shard s of", "shard plain of", "shard archived of")
-                            .doesNotContain("shard drill of"));
+                            .contains("shard s of", "shard plain of", "shard archived of", "shard snapped of")
+                            .doesNotContain("shard drill of", "shard tested of"));
         }
         nodes.run("kv put plain outdated written" + atA);
-        for (String shard : List.of("plain", "archived")) {
+        for (String shard : List.of("plain", "archived", "snapped")) {
             assertThat(nodes.attempt("standby demote " + shard + " --yes" + atA).err())
                     .contains("may have writes which that side lacks");
         }

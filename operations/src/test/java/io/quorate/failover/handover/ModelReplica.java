@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /** A shard of a model site: what the lineage reads of it, and what the rules know of it without asking the lineage. */
 final class ModelReplica implements ShardView {
@@ -164,6 +165,11 @@ final class ModelReplica implements ShardView {
     @Override
     public List<Receiver> receivers() {
         return shard().slots.values().stream().map(this::receiverOf).toList();
+    }
+
+    @Override
+    public Optional<UUID> newSecret() {
+        return Optional.of(new UUID(7, site.now().wallMillis()));
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.quorate.failover.handover.ModelShard.Slot;
 import io.quorate.failover.handover.ModelSite.Finding;
 import io.quorate.failover.procedure.NextStep;
 import io.quorate.failover.procedure.Procedure;
+import io.quorate.statemachine.lineage.FamilyNotes;
 import io.quorate.statemachine.lineage.HalfRefills;
 import io.quorate.statemachine.lineage.LineagePort;
 import io.quorate.statemachine.lineage.core.Moment;
@@ -113,7 +114,9 @@ final class ModelSites {
     private Optional<String> ship(ModelReplica sender, Slot slot, ModelReplica receiver, int most) {
 
         LineagePort.Connection link = sender.site.connectionTo(receiver.site.cluster.address);
-        Optional<String> foreign = sender.site.lineage.notes().objectionToShipping(sender, receiver.asReceiver(), link);
+        FamilyNotes notes = sender.site.lineage.notes();
+        Optional<String> foreign = notes.objectionToReceiver(sender, slot.command.slot(), sender.receiverOf(slot), link)
+                .or(() -> notes.objectionToShipping(sender, receiver.asReceiver(), link));
         if (foreign.isPresent()) {
             return foreign;
         }
@@ -138,7 +141,7 @@ final class ModelSites {
         if (!slot.introduced
                 || slot.introducedInTimeline != sender.shard().history().life()) {
             slot.introducedInTimeline = sender.shard().history().life();
-            sender.site.lineage.notes().introduce(sender, slot.command.slot(), receiver.asReceiver(), false, link);
+            notes.introduce(sender, slot.command.slot(), sender.receiverOf(slot), false, link);
             slot.introduced = true;
             receiver.attachedAfter = rules.promotionCount();
             receiver.isCopy = sender.isCopy;

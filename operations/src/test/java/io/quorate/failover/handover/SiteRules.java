@@ -186,6 +186,7 @@ final class SiteRules {
         }
         List<ModelReplica> primaries =
                 sites.replicas().stream().filter(ModelReplica::isPrimary).toList();
+        checkNoFalseRival(primaries);
         for (ModelReplica one : primaries) {
             for (ModelReplica other : primaries) {
                 if (one.site != other.site && !one.isCopy && one.site.reaches(other.site)) {
@@ -193,6 +194,28 @@ final class SiteRules {
                 }
             }
         }
+    }
+
+    /** A restored side does not know which keys it has, and the standby of a fenced half still hears that, so both may report too much. */
+    private void checkNoFalseRival(List<ModelReplica> primaries) {
+        if (restored
+                || sites.replicas().stream()
+                        .anyMatch(half -> half.isFormerPrimary()
+                                && half.range != ModelReplica.Range.ALL
+                                && !half.receivers().isEmpty())) {
+            return;
+        }
+        for (ModelSite site : sites.running()) {
+            Rule.THERE_IS_A_WAY_ON.check(
+                    haveRivals(site, primaries)
+                            || site.lineage.findings().stream().noneMatch(finding -> finding.code() == Code.TWO_SIDES),
+                    () -> site + " has no rival, but reports " + site.lineage.findings());
+        }
+    }
+
+    private static boolean haveRivals(ModelSite site, List<ModelReplica> primaries) {
+        return primaries.stream().filter(own -> own.site == site).anyMatch(own -> primaries.stream()
+                .anyMatch(other -> other.site != site && other.range.overlaps(own.range)));
     }
 
     private void checkPair(ModelReplica one, ModelReplica other) {
@@ -204,24 +227,16 @@ final class SiteRules {
             Rule.THERE_IS_A_WAY_ON.check(
                     !reports(one.site, other.site),
                     () -> one + " takes the copy of a drill for a second writable side");
-        } else if (!other.isCopy && one.range.overlaps(other.range) && (knows(one, other) || knows(other, one))) {
-
+        } else if (!other.isCopy
+                && one.range.overlaps(other.range)
+                && (!restored || knows(one, other) || knows(other, one))) {
             Rule.ONE_WRITABLE_SIDE.check(
                     reports(one.site, other.site) || reports(other.site, one.site),
                     () -> one + " and " + other + " have met, and both take writes");
             Rule.ONE_WRITABLE_SIDE.check(
-                    restored || !mustDecide(one, other),
+                    restored,
                     () -> one + " and " + other + " both take writes, although a promotion decides between them");
         }
-    }
-
-    /** A side is believed only if it is known. A half is not, so the whole shard only has to know the cluster that it was split in. */
-    private static boolean mustDecide(ModelReplica one, ModelReplica other) {
-        boolean isHalf = one.range != other.range
-                && other.range == ModelReplica.Range.ALL
-                && one.site.cluster.shards.containsKey(ModelSite.SHARD)
-                && one.site.cluster.shards.get(ModelSite.SHARD).isSealed();
-        return knows(one, other) && (knows(other, one) || isHalf);
     }
 
     /** Returns true if the family of a shard, or of one that was split or replaced in its cluster, has the other as a side. */

@@ -21,68 +21,12 @@ import io.quorate.wal.ship.Inheritance;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Sequences that {@link SiteSimulationTest} does not judge, because its shard always has a family and its rules leave copies alone. */
-class SiteScenariosTest {
-    private final ModelSites sites = new ModelSites(1);
-    private final SiteCommands commands = new SiteCommands(sites);
-    private final ModelSite a = sites.all.get(0);
-    private final ModelSite b = sites.all.get(1);
-    private final ModelSite c = sites.all.get(2);
-    private ModelReplica original;
-
-    @BeforeEach
-    void createShard() {
-        sites.all.forEach(ModelSite::start);
-        original = a.create(SHARD, false);
-        assertThat(commands.write(a)).isTrue();
-    }
-
-    private static SavedFamily savedFamilyOf(ModelReplica replica) {
-        return replica.site.lineage.adoption().originOf(replica).orElseThrow().saved();
-    }
-
-    private ModelReplica restore(ModelSite origin, SavedFamily saved, ModelShard content, ModelSite site) {
-        site.lineage.adoption().adopt(origin.cluster(), List.of(saved));
-        ModelReplica replica = site.create(SHARD, true);
-        replica.shard().follow(content, Integer.MAX_VALUE / 2);
-        assertThat(site.lineage.holdRestored(replica)).isEmpty();
-        replica.shard().promote(Inheritance.NOTHING, true);
-        sites.settle();
-        return replica;
-    }
-
-    private ModelReplica restore(ModelReplica source, ModelSite site) {
-        return restore(source.site, savedFamilyOf(source), source.shard(), site);
-    }
-
-    private ModelReplica attach(ModelReplica primary, ModelSite site, ShardId name) {
-        assertThat(commands.attach(primary, site, name)).isTrue();
-        sites.settle();
-        return site.find(name).orElseThrow();
-    }
-
-    private void promote(ModelReplica standby) {
-        // The model's command refuses a second primary in one cluster, unless it knows that one of them is a copy.
-        standby.site.lineage.record(standby);
-        standby.shard().promote(Inheritance.NOTHING);
-        standby.site.lineage.promoted(standby);
-        sites.settle();
-    }
-
-    private void detach(ModelReplica primary, ModelReplica standby) {
-        assertThat(commands.detach(primary, standby)).isTrue();
-        sites.settle();
-    }
-
-    private static List<ClusterFinding.Code> codesAt(ModelSite site) {
-        return site.lineage.findings().stream().map(ClusterFinding::code).toList();
-    }
-
+class SiteScenariosTest extends SiteScenario {
     @Test
     void aRestoredCopyThatIsRestoredElsewhereAndReturnsIsReported() {
         ModelReplica copy = restore(original, b);
@@ -255,16 +199,6 @@ class SiteScenariosTest {
         return HALVES.stream().map(name -> attach(original, a, name)).toList();
     }
 
-    /** Promotes a standby at the second site while the first is down, and then swaps which of the two runs. */
-    private ModelReplica replaceUnnoticed() {
-        ModelReplica production = attach(original, b, SHARD);
-        a.up = false;
-        promote(production);
-        b.up = false;
-        a.start();
-        return production;
-    }
-
     @Test
     void manualHalvesOfAnOutdatedOriginalYieldUntilTheyArePromotedAgain() {
         ModelReplica production = replaceUnnoticed();
@@ -427,6 +361,23 @@ class SiteScenariosTest {
         promote(original);
 
         assertThat(restored.shard().isWritable()).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theBackupOfADemotedShardGivesATestCopyOnlyIfThatHasASuccessor(boolean replaced) {
+        ModelReplica standby = attach(original, b, SHARD);
+        demote(original);
+        if (replaced) {
+            promote(standby);
+        }
+        SavedFamily saved = new SavedFamily(
+                savedFamilyOf(original).key(), original.neighbors().own(), ShardRole.STANDBY);
+
+        ModelReplica restored =
+                restore(a, saved.afterDemotionOf(original.member().side()), original.shard(), c);
+
+        assertThat(restored.neighbors().state()).isEqualTo(replaced ? SideState.COPY : SideState.PRIMARY);
     }
 
     @Test

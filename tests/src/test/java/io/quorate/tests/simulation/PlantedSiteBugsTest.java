@@ -29,6 +29,7 @@ class PlantedSiteBugsTest {
             statemachine.lineage.core.SideState # BYPASSED(Right.NONE # BYPASSED(Right.PROMOTE_ITSELF # ONE_WRITABLE_SIDE
             statemachine.lineage.core.LocalLog # answer.namesake() # false # HEALTHY_MEANS_HEALTHY
             statemachine.lineage.FamilyFindings # declared.unfedStandbys(receivers).stream() # Stream.<Link>empty() # HEALTHY_MEANS_HEALTHY
+            statemachine.lineage.core.Claims # .or(() -> winnerWithinHalf(claims)) # .or(Optional::empty) # ONE_WRITABLE_SIDE
             failover.rejoin.RemovalGate # former.banPromotion(); # ; # LAST_COPY_IS_KEPT
             failover.rejoin.RemovalGate # if (answer.get().proven()) # if (true) # LAST_COPY_IS_KEPT
             statemachine.node.ops.StandbyLapses # promotion.stream()) # Stream.<NextAction>empty()) # THERE_IS_A_WAY_ON

@@ -38,6 +38,9 @@ final class HttpStandbyLink implements StandbyLink {
     /** Token of who answered last. The first request of a link, which learns it, is a short one. */
     private volatile String receiver = ShipSeal.UNKNOWN_RECEIVER;
 
+    /** Whether a process has answered. Like a connection, the link then ends with that process. */
+    private volatile boolean bound;
+
     private HttpStandbyLink(String address, HttpShipping how, HttpConnections connections) {
         this.address = address;
         this.uri = URI.create(address + HttpShipping.PATH);
@@ -83,7 +86,12 @@ final class HttpStandbyLink implements StandbyLink {
                 .thenCompose(response -> {
                     Optional<String> other = introduced(response, nonce);
                     if (other.isEmpty()) {
-                        return CompletableFuture.completedFuture(read(response, nonce));
+                        ShipAnswer answer = read(response, nonce);
+                        bound = true;
+                        return CompletableFuture.completedFuture(answer);
+                    }
+                    if (bound) { // The sender has checked only the process that answered first.
+                        throw new StandbyLostException(uri + ": another process answers now, as after a restart");
                     }
                     if (introductions == MOST_INTRODUCTIONS) {
                         throw new StandbyLostException(

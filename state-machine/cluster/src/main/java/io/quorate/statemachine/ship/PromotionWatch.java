@@ -122,7 +122,9 @@ final class PromotionWatch implements Runnable, SlotSender {
     /** Returns the address of a member if the node no longer has the standby. */
     private Optional<String> ask(String address) {
         try (StandbyLink link = connect.apply(address)) {
-            ShipAnswer answer = new ShipWindow(link, (taken, after) -> {}).ask(source.greeting(target));
+            ShipWindow window = new ShipWindow(link, (taken, after) -> {});
+            source.requireStandby(window, target, lineage);
+            ShipAnswer answer = window.ask(source.greeting(target));
             fenceIfPromoted(source, answer, () -> connect.apply(address), lineage);
             return Optional.of(answer.leader())
                     .filter(member -> !member.isEmpty()

@@ -3,6 +3,7 @@ package io.quorate.statemachine.ship;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShipProgress;
 import io.quorate.statemachine.host.SlotStatus;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.Bytes;
@@ -277,5 +278,15 @@ record SlotSource(HostedShard shard, String slot, String target) {
                 .filter(entry -> entry.kind() != EntryKind.SLOT)
                 .mapToLong(entry -> entry.lsn().value())
                 .reduce(before, Math::max);
+    }
+
+    /** @throws StandbyLostException unless a new connection leads to the cluster of this slot's standby */
+    void requireStandby(ShipWindow window, ShipTarget to, StandbyShippers.Introductions lineage) {
+        ShardId standby = to.shard().orElse(shard.descriptor().shard());
+        Optional<String> objection = lineage.objectionToReceiver(
+                shard, slot, to, text -> NoteLink.replyOf(window.ask(NoteLink.request(standby, text))));
+        if (objection.isPresent()) {
+            throw new StandbyLostException(objection.get());
+        }
     }
 }

@@ -188,6 +188,7 @@ final class StandbyShipper extends RetryingSender {
 
     /** This precedes the greeting, which the standby would take for a call of its primary. */
     private void requireOwnStandby(ShipWindow window) {
+        source.requireStandby(window, target, introductions);
         Optional<String> objection = introductions.objectionTo(
                 source.shard(), target, text -> NoteLink.replyOf(window.ask(NoteLink.request(standby(), text))));
         foreign = objection.isPresent();

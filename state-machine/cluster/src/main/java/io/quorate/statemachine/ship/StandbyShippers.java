@@ -63,6 +63,12 @@ public final class StandbyShippers implements AutoCloseable {
             return Optional.empty();
         }
 
+        /** Returns why a connection leads to another cluster than that of the slot's standby, whose answers must not count. Blocking. */
+        default Optional<String> objectionToReceiver(
+                HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+            return Optional.empty();
+        }
+
         /** Returns true if a sealed shard may still send its data to this half. Blocking. */
         default boolean mayRefill(ShardId sealed, ShardId half) {
             return true;

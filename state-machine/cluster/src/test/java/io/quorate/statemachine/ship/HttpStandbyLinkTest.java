@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -79,9 +80,10 @@ class HttpStandbyLinkTest {
         address = "http://127.0.0.1:" + server.getAddress().getPort();
         try (StandbyLink link = HttpStandbyLink.connector(new HttpShipping(seal, Optional.empty()))
                 .apply(address)) {
-            return link.send(new ShipRequest(
-                            new ShardId("s1"), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, Bytes.EMPTY)))
-                    .join();
+            ShipRequest request = new ShipRequest(
+                    new ShardId("s1"), 0, Lsn.ZERO, LogRecord.sessionless(EntryKind.SHIPPED, Bytes.EMPTY));
+            link.send(request).join();
+            return link.send(request).join();
         } finally {
             server.stop(0);
         }
@@ -95,6 +97,16 @@ class HttpStandbyLinkTest {
         assertThatThrownBy(() -> askOf(() -> receiver, headers -> headers.set(ShipSeal.RECEIVER, seal.token())))
                 .hasMessageContaining("status 401");
         assertThatThrownBy(() -> askOf(anew, headers -> {})).hasMessageContaining("has to lead to one node");
+    }
+
+    @Test
+    void aLinkEndsWhenAnotherProcessAnswersInThePlaceOfTheFirst() {
+        ShipSeal first = new ShipSeal(new byte[32], InstantSource.system());
+        ShipSeal second = new ShipSeal(new byte[32], InstantSource.system());
+        AtomicInteger requests = new AtomicInteger();
+
+        assertThatThrownBy(() -> askOf(() -> requests.incrementAndGet() <= 2 ? first : second, headers -> {}))
+                .hasMessageContaining("another process answers now");
     }
 
     @Test

@@ -22,6 +22,7 @@ import io.quorate.statemachine.ship.NoteLink;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.log.Lsn;
 import io.quorate.wal.ship.LogHistory;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -59,6 +60,7 @@ public final class FamilyNotes {
         Optional<FamilyNote.Answer> answer = link.ask(
                         standby.shard(), new FamilyNote(member.side(), key.root(), family, Optional.of(attachment)))
                 .answer();
+        int knownSides = store.get(key).sites().size();
         answer.ifPresent(it -> runner.run(key.root(), new LineageEvent.Introduced(key.shard(), it.family())));
         if (store.has(key)
                 && answer.filter(it -> it.cluster().equals(port.cluster())).isPresent()) {
@@ -66,9 +68,42 @@ public final class FamilyNotes {
                     key.root(), new LineageEvent.Reported(key.shard(), new Fact.LocalStandby(standby.shard(), true)));
         }
         port.flush();
+        if (store.get(key).sites().size() > knownSides) {
+            runner.share(); // This node may be lost with its site, and the others must still believe the new side.
+        }
         Optional<Side> attached =
                 answer.map(it -> new Side(it.cluster(), standby.shard())).filter(side -> !isDropped(key, side));
         return () -> attached.filter(side -> isDropped(key, side)).isPresent();
+    }
+
+    /**
+     * Returns why a connection does not lead to a slot's standby, so that no answer on it counts. A slot belongs to the cluster that it was
+     * introduced to, or to one that was rebuilt at the addresses of that one's nodes. The question tells the receiver nothing.
+     */
+    public Optional<String> objectionToReceiver(
+            ShardView primary, String slot, Receiver standby, LineagePort.Connection link) {
+        FamilyMember member = primary.member();
+        return member.key()
+                .flatMap(key -> member.standbyOf(store.get(key), slot, standby).flatMap(expected -> {
+                    LineagePort.Reply reply = link.ask(standby.shard(), question(member));
+                    if (reply.answer().isEmpty()) {
+                        return Optional.of("the receiver does not say which cluster it is in: " + reply.text());
+                    }
+                    FamilyNote.Answer answer = reply.answer().get();
+                    Side found = new Side(answer.cluster(), standby.shard());
+                    return found.equals(expected)
+                                    || !Collections.disjoint(
+                                            store.get(key).nodesOf(expected),
+                                            answer.family().nodesOf(found))
+                            ? Optional.empty()
+                            : Optional.of("the address leads to cluster " + found.cluster() + ", but the standby is "
+                                    + expected
+                                    + "; if that cluster replaces it, detach the standby and attach it again");
+                }));
+    }
+
+    private static FamilyNote question(FamilyMember member) {
+        return new FamilyNote(member.side(), member.key().orElseThrow().root(), Family.EMPTY, Optional.empty());
     }
 
     /**
@@ -82,7 +117,7 @@ public final class FamilyNotes {
         if (own.copies().isEmpty() && !member.continuesRestore(own)) {
             return Optional.empty();
         }
-        return link.ask(standby.shard(), new FamilyNote(member.side(), key.root(), Family.EMPTY, Optional.empty()))
+        return link.ask(standby.shard(), question(member))
                 .answer()
                 .flatMap(answer -> {
                     Family family = own.merge(answer.family());
@@ -114,7 +149,7 @@ public final class FamilyNotes {
             ShardView primary, LogHistory receiver, Lsn slotPosition, Function<FamilyNote, LineagePort.Reply> ask) {
         FamilyMember member = primary.member();
         FamilyKey key = member.key().orElseThrow();
-        LineagePort.Reply reply = ask.apply(new FamilyNote(member.side(), key.root(), Family.EMPTY, Optional.empty()));
+        LineagePort.Reply reply = ask.apply(question(member));
         Optional<FamilyNote.Answer> answer = reply.answer();
         if (answer.filter(it -> it.cluster().equals(port.cluster())).isPresent()) {
             boolean copy = member.history().branchPoint(receiver).compareTo(slotPosition) < 0

@@ -8,11 +8,13 @@ import io.quorate.statemachine.lineage.core.ShardView;
 import io.quorate.statemachine.ship.ArchiveTarget;
 import io.quorate.statemachine.ship.ShipTarget;
 import io.quorate.wal.log.Ordering;
+import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.stripe.UserFiles;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Collectors;
 
 /** A Raft or Paxos replica as the lineage reads it. */
@@ -80,6 +82,13 @@ public record HostedView(HostedShard replica) implements ShardView {
                 .filter(target -> !target.isEmpty() && !ArchiveTarget.isOne(target))
                 .map(target -> receiverOf(ShipTarget.parse(target)))
                 .toList();
+    }
+
+    @Override
+    public Optional<UUID> newSecret() {
+        return replica.status().versions().featureLevel() >= VersionSupport.SERVICES
+                ? Optional.of(UUID.randomUUID())
+                : Optional.empty();
     }
 
     Receiver receiverOf(ShipTarget target) {

@@ -35,6 +35,13 @@ public record SavedFamily(FamilyKey key, Family family, ShardRole role) {
                         .isPresent());
     }
 
+    /** A primary that was demoted without a successor no longer serves, so its answer as a standby must not make a restore a test copy. */
+    public SavedFamily afterDemotionOf(Side side) {
+        return role == ShardRole.STANDBY && key.shard().equals(side.shard()) && family.mayBePrimary(side)
+                ? new SavedFamily(key, family, ShardRole.PRIMARY)
+                : this;
+    }
+
     /** Returns true if only the shard's addresses are known, as from {@link #siteOf}. */
     boolean isBare() {
         return family.presences().isEmpty() && family.links().isEmpty();

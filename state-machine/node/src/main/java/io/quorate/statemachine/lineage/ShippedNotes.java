@@ -67,6 +67,14 @@ public final class ShippedNotes implements ShipService.Notes, StandbyShippers.In
     }
 
     @Override
+    public Optional<String> objectionToReceiver(
+            HostedShard primary, String slot, ShipTarget target, Function<String, NoteLink.Reply> ask) {
+        HostedView view = new HostedView(primary);
+        return notes.objectionToReceiver(
+                view, slot, view.receiverOf(target), (shard, note) -> replyOf(ask.apply(LineageFile.print(note))));
+    }
+
+    @Override
     public boolean mayRefill(ShardId sealed, ShardId half) {
         return refills.allow(sealed, half);
     }

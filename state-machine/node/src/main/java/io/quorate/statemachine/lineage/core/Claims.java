@@ -37,12 +37,28 @@ record Claims(FamilyMember member, Family family, Side ownSide) {
         return claims.stream()
                 .max(Claim.ORDER)
                 .filter(this::isRival)
+                .or(() -> winnerWithinHalf(claims))
                 .or(() -> claims.stream()
                         .filter(claim -> !member.standby()
                                 && isRival(claim)
                                 && member.history().isContinuedBy(claim.history))
                         .findFirst())
                 .map(Claim::stored);
+    }
+
+    /** The promotion of another half renews the claim of the split, but decides nothing among the sides of this half. */
+    private Optional<Claim> winnerWithinHalf(List<Claim> claims) {
+        Endings endings = new Endings(family);
+        return claims.isEmpty()
+                ? Optional.empty()
+                : endings.splits().stream()
+                        .filter(split -> endings.isHalf(split, member.history()))
+                        .flatMap(split -> claims.stream()
+                                .filter(claim -> member.history().sharedWith(claim.history) >= split.timelines())
+                                .max(Claim.ORDER)
+                                .stream())
+                        .filter(this::isRival)
+                        .findFirst();
     }
 
     Stream<Claim> rivals() {

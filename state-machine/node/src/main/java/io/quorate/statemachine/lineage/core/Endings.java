@@ -4,6 +4,7 @@ import io.quorate.statemachine.lineage.core.Family.Link;
 import io.quorate.statemachine.lineage.core.Family.Promotion;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.LogLife;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -100,6 +101,23 @@ public record Endings(Family family) {
 
     boolean isOfAnyHalf(LogHistory history) {
         return splits().stream().anyMatch(split -> isHalf(split, history));
+    }
+
+    /** A restored half has no promotion, and must still be told from its siblings if they share this family. */
+    Optional<LogHistory> halfOf(Side side) {
+        return family.facts(side, Fact.Half.class)
+                .flatMap(half -> family.promotions().stream()
+                        .map(Promotion::history)
+                        .filter(history -> half.timeline() > 0 && half.timeline() <= history.life())
+                        .map(history -> Timelines.first(history, (int) half.timeline()))
+                        .filter(history -> Fact.Half.of(history).equals(half)))
+                .filter(this::isOfAnyHalf)
+                .max(Comparator.comparingInt(LogHistory::life));
+    }
+
+    /** Returns true if a log and a side both descend from halves of one split. */
+    boolean areOfOneSplit(LogHistory history, Side side) {
+        return splits().stream().anyMatch(split -> isHalf(split, history) && isHalf(split, family.historyOf(side)));
     }
 
     /** Returns what the side has declared of the standbys in its own cluster that replaced it, unless it has had another role since. */

@@ -10,6 +10,9 @@ import java.util.UUID;
  * newest fact counts. {@link FactCodec} has the stored form.
  */
 public sealed interface Fact {
+    /** A random value that only the sides of the family are told. A note that has it is believed under any name. */
+    record Secret(UUID value) implements Fact {}
+
     /** The number of a primary's voters. */
     record Voters(long count) implements Fact {}
 

@@ -24,6 +24,7 @@ final class FactCodec {
     private static final String HALF = "half/";
     private static final String GUARD = "guard/";
     private static final String UNGUARDED = "unguarded/";
+    private static final String SECRET = "secret/";
     private static final String FENCEABLE = "fenceable";
     private static final String LASTING = "lasting";
 
@@ -55,6 +56,12 @@ final class FactCodec {
                             String::isEmpty,
                             it -> new Fields("", it.count()),
                             it -> new Fact.Voters(it.value)),
+                    new Form<>(
+                            Fact.Secret.class,
+                            Item.VOTERS,
+                            subject -> subject.startsWith(SECRET),
+                            it -> new Fields(SECRET + it.value(), 1),
+                            it -> new Fact.Secret(it.group())),
                     new Form<>(
                             Fact.StripedFiles.class,
                             Item.FILES,

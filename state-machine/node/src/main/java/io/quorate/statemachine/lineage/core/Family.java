@@ -282,6 +282,19 @@ public record Family(
         return declared(side, kind).map(Declared::fact);
     }
 
+    List<Fact.Secret> secrets() {
+        return declared(Fact.Secret.class).map(Declared::fact).toList();
+    }
+
+    Family withoutSecrets() {
+        List<Declaration> open = declarations.stream()
+                .filter(it -> FactCodec.decode(List.of(it), Fact.Secret.class)
+                        .findAny()
+                        .isEmpty())
+                .toList();
+        return new Family(sites, presences, links, promotions, copies, open);
+    }
+
     /** Returns a side's latest promotion. */
     Optional<Promotion> promotionOf(Side side) {
         return promotions.stream().filter(found -> found.side.equals(side)).max(Promotion.ORDER);
@@ -310,6 +323,7 @@ public record Family(
                                 .map(Promotion::history)
                                 .stream())
                 .max(Comparator.comparingInt(LogHistory::life))
+                .or(() -> new Endings(this).halfOf(side))
                 .orElse(LogHistory.NONE);
     }
 
@@ -328,7 +342,7 @@ public record Family(
     }
 
     /** Returns true unless the side was held, attached or replaced after it got the log or was last promoted. */
-    boolean mayBePrimary(Side side) {
+    public boolean mayBePrimary(Side side) {
         long since = Math.max(
                 presenceOf(side).map(Presence::stamp).orElse(0L),
                 promotionOf(side).map(Promotion::stamp).orElse(0L));
@@ -434,7 +448,7 @@ public record Family(
                 .anyMatch(later -> !Collections.disjoint(nodesOf(later.standby()), nodesOf(link.standby())));
     }
 
-    private List<String> nodesOf(Side side) {
+    public List<String> nodesOf(Side side) {
         return siteOf(side).map(Site::addresses).orElse(List.of());
     }
 

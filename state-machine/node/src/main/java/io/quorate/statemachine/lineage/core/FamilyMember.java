@@ -11,6 +11,7 @@ import io.quorate.wal.ship.FollowedLog.Standing;
 import io.quorate.wal.ship.LogHistory;
 import io.quorate.wal.ship.LogLife;
 import io.quorate.wal.ship.ShardGuard;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -189,6 +190,16 @@ public record FamilyMember(
     /** Returns true if the standby of a dropped slot has yet to confirm that. */
     public boolean awaitsDetachment(Family family, String slot) {
         return linksOfSlot(family, slot).anyMatch(link -> link.stage() == Stage.DETACHING);
+    }
+
+    /** Returns the standby that a slot was last introduced to at these addresses, unless that has been detached or promoted since. */
+    public Optional<Side> standbyOf(Family family, String slot, Receiver target) {
+        return linksOfSlot(family, slot)
+                .max(Comparator.comparingLong(Link::stamp))
+                .filter(link -> link.stage() == Stage.ATTACHED && !family.wasPromotedSince(link))
+                .filter(link ->
+                        new Receiver(link.standby().shard(), link.attachment().addresses()).equals(target))
+                .map(Link::standby);
     }
 
     private Stream<Link> linksOfSlot(Family family, String slot) {

@@ -2,6 +2,8 @@ package io.quorate.statemachine.lineage.core;
 
 import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.ClusterId;
+import io.quorate.topology.ShardId;
+import java.util.Collections;
 import java.util.Optional;
 import java.util.UUID;
 
@@ -11,6 +13,18 @@ import java.util.UUID;
  * @param attachment present if the sender is about to ship to the receiver
  */
 public record FamilyNote(Side from, UUID root, Family family, Optional<Family.Attachment> attachment) {
+    /**
+     * The sender's role on the shard was checked. A note also makes a node call the sides that it names, with the node's own rights, so a
+     * shard of another name is believed only if it ships here, if a known side has that name, or if it has a secret of the family. Any other
+     * still gets an answer, without the secrets.
+     */
+    boolean isBelievedBy(ShardId shard, Family known) {
+        return attachment.isPresent()
+                || from.shard().equals(shard)
+                || known.sites().stream().anyMatch(site -> site.side().shard().equals(from.shard()))
+                || !Collections.disjoint(known.secrets(), family.secrets());
+    }
+
     /**
      * The receiver's cluster, how its node serves the log now, and all that it knows of the family.
      *

@@ -176,7 +176,7 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
     }
 
     private static LineageStep note(LocalLog log, ShardId shard, FamilyNote note, Moment now) {
-        if (!isBelieved(note, shard, log.state().family(shard))) {
+        if (!note.isBelievedBy(shard, log.state().family(shard))) {
             return new LineageStep(log.state());
         }
         Optional<FamilyMember> standby = log.site()
@@ -203,17 +203,6 @@ public record LineageStep(LineageState state, List<LineageAction> actions) {
                 .orElse(merged);
         LineageState state = recorder.observe(log.state().with(shard, next));
         return new LineageStep(state, demands(new LocalLog(state, log.site())));
-    }
-
-    /**
-     * The sender's role on this shard was checked. A note also makes a node call the sides that it names, with the node's own rights, so a
-     * shard of another name is believed only if it ships here, or if a known side has that name. Any other still gets an answer.
-     */
-    private static boolean isBelieved(FamilyNote note, ShardId shard, Family known) {
-        ShardId name = note.from().shard();
-        return note.attachment().isPresent()
-                || name.equals(shard)
-                || known.sites().stream().anyMatch(site -> site.side().shard().equals(name));
     }
 
     private static Optional<String> objectionTo(FamilyNote note, ShardId shard, Family known, boolean isStandby) {

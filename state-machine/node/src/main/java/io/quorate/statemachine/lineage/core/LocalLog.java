@@ -99,7 +99,7 @@ public record LocalLog(LineageState state, SiteView site) {
         return new FamilyNote.Answer(
                 site.cluster(),
                 roleOf(shard),
-                family,
+                note.isBelievedBy(shard, family) ? family : family.withoutSecrets(),
                 !writableSuccessorsOf(shard).isEmpty(),
                 seesHalfOf(shard),
                 namesake);
@@ -113,9 +113,14 @@ public record LocalLog(LineageState state, SiteView site) {
     /** Returns what a primary tells a standby on each new connection. */
     public FamilyNote introduction(ShardView primary, Attachment attachment, Moment now) {
         FamilyMember member = primary.member();
-        Family family =
-                new Recorder(site, now).recorded(state.family(member.side().shard()), primary);
-        return new FamilyNote(member.side(), state.root(), family, Optional.of(attachment));
+        Family family = Recorder.contestedPredecessors(neighborsOf(member)).stream()
+                .map(state::family)
+                .reduce(state.family(member.side().shard()), Family::merge);
+        return new FamilyNote(
+                member.side(),
+                state.root(),
+                new Recorder(site, now).recorded(family, primary),
+                Optional.of(attachment));
     }
 
     Stream<Partner> partnersOf(ShardId shard) {
@@ -153,13 +158,14 @@ public record LocalLog(LineageState state, SiteView site) {
         Map<Side, Partner> rivals = new LinkedHashMap<>();
         forEachAnswer(shard, (partner, answer) -> {
             boolean writes = answer.role() == ShardRole.PRIMARY
-                    || otherSuccessors && answer.halves()
-                    || whole && answer.seesHalf();
+                    || (otherSuccessors && answer.halves() || whole && answer.seesHalf())
+                            && !mayMeanOwnHalves(shard, partner.side());
             if (writes
                     && answer.cluster().equals(partner.side().cluster())
                     && family.mustWatch(sideOf(shard), partner.side())
                     && successor
-                            .filter(own -> family.differInCopies(own, family.historyOf(partner.side())))
+                            .filter(own -> family.differInCopies(own, family.historyOf(partner.side()))
+                                    || new Endings(family).areOfOneSplit(own, partner.side()))
                             .isEmpty()) {
                 rivals.putIfAbsent(partner.side(), partner);
             }
@@ -178,6 +184,8 @@ public record LocalLog(LineageState state, SiteView site) {
                     return Stream.concat(
                             rivalsOf(shard).stream(),
                             partnersOf(shard)
+                                    .filter(other -> shard.equals(member.side().shard())
+                                            || !new Endings(family).areOfOneSplit(member.history(), other.side()))
                                     .filter(other -> family.mustWatch(sideOf(shard), other.side())
                                             && (family.mayBePrimary(other.side())
                                                     || tookWrites(
@@ -194,7 +202,19 @@ public record LocalLog(LineageState state, SiteView site) {
         return Optional.ofNullable(state.contacts().get(partner))
                 .flatMap(Contact::answer)
                 .filter(answer -> answer.cluster().equals(partner.side().cluster())
-                        && (answer.takesWrites() || whole && answer.seesHalf()))
+                        && (answer.role() == ShardRole.PRIMARY
+                                || (answer.halves() || whole && answer.seesHalf())
+                                        && !mayMeanOwnHalves(partner.key().shard(), partner.side())))
+                .isPresent();
+    }
+
+    /** A half that shares its predecessor's family also hears of itself and its siblings, unless the other side is of a later split. */
+    private boolean mayMeanOwnHalves(ShardId shard, Side other) {
+        Endings endings = new Endings(state.family(shard));
+        return replica(shard)
+                .map(replica -> replica.member().history())
+                .filter(endings::isOfAnyHalf)
+                .filter(own -> endings.splitsOf(other).allMatch(split -> endings.isHalf(split, own)))
                 .isPresent();
     }
 

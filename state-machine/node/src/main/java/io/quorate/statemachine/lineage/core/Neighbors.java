@@ -303,6 +303,7 @@ public record Neighbors(FamilyMember member, Map<ShardId, Family> families) {
                         .promotionOf(side)
                         .filter(promotion -> promotion.stamp() > attached.stamp())
                         .filter(promotion -> !Timelines.begins(member.history(), promotion.history()))
+                        .filter(promotion -> !Branches.areSiblings(own(), member.history(), promotion.history()))
                         .isPresent())
                 .map(Side::shard)
                 .findFirst());

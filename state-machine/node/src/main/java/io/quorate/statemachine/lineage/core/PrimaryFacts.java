@@ -207,8 +207,18 @@ public record PrimaryFacts(FamilyMember member, Family family) {
                         member.history(),
                         family.historyOf(
                                 link.attachment().primary(), link.attachment().generation())))
+                .filter(link -> !isOfOwnHalf(link))
                 .filter(link -> receivers.stream().noneMatch(target -> reaches(target, link.standby())))
                 .filter(link -> !isGivenUp(family, member.side().cluster(), link.standby(), link.stamp()));
+    }
+
+    /** A split shard may share its family with its halves, which report their own standbys. */
+    private boolean isOfOwnHalf(Link link) {
+        Endings endings = new Endings(family);
+        return endings.splitsOf(member.side())
+                .anyMatch(split -> member.splitAfter().isPresent()
+                        && endings.isHalf(
+                                split, family.historyOf(link.attachment().primary())));
     }
 
     /** Another standby in this cluster reports itself, until it stands down. If this shard has detached it since, it was given up. */

@@ -22,6 +22,7 @@ record Recorder(SiteView site, Moment now) {
         LineageState next = state;
         for (ShardId shard : state.families().keySet()) {
             next = withIdleLink(withSuccessorsOf(withCopiesBeside(next, shard), shard), shard);
+            next = joined(next, shard);
         }
         for (ShardId shard : state.families().keySet()) {
             Family known = next.family(shard);
@@ -43,17 +44,25 @@ record Recorder(SiteView site, Moment now) {
         Family next = family;
         if (replica.isReady()) {
             next = member.recordIn(new ArbiterLoss(member, family).recorded(nowMillis), nowMillis);
-            next = member.standby() ? next : withPrimary(next, member, replica);
+            next = withSecret(member.standby() ? next : withPrimary(next, member, replica), replica);
         } else if (member.guard().needsLease() || !member.wasGuarded(family) || member.standby() && replica.leads()) {
             next = member.recordIn(family, nowMillis);
         }
         return withSite(next, member.side().shard());
     }
 
+    private Family withSecret(Family family, ShardView replica) {
+        return !family.secrets().isEmpty()
+                ? family
+                : replica.newSecret()
+                        .map(value -> family.declare(replica.member().side(), new Fact.Secret(value), now.wallMillis()))
+                        .orElse(family);
+    }
+
     private Family withPrimary(Family family, FamilyMember member, ShardView replica) {
         Family next =
                 new PrimaryFacts(member, family).withPrimary(replica.voters(), replica.hasFiles(), now.wallMillis());
-        return withLocalStandbys(next, replica, false);
+        return withLocalStandbys(withHalf(next, next, member), replica, false);
     }
 
     /** @param dropped whether an operator has just dropped a slot */
@@ -149,6 +158,38 @@ record Recorder(SiteView site, Moment now) {
                 .map(split -> new Fact.Half(
                         member.history().lives().get(split.timelines() - 1).group(), split.timelines()))
                 .reduce(own, (family, half) -> family.declare(member.side(), half, now.wallMillis()), Family::merge);
+    }
+
+    /**
+     * Returns the predecessors of a local successor that have left a side with all keys in another cluster. Such a side can still be promoted, or may have
+     * been, so the successor's standbys must know of it.
+     */
+    static List<ShardId> contestedPredecessors(Neighbors successor) {
+        return successor.ancestors().stream()
+                .filter(shard -> successor.predecessorIn(shard).isPresent())
+                .filter(shard -> {
+                    Family family = successor.families().get(shard);
+                    return family.partnersOf(new Side(successor.member().side().cluster(), shard)).stream()
+                            .anyMatch(side -> family.isPresent(side) && !new Endings(family).hasEnded(side));
+                })
+                .toList();
+    }
+
+    /** Once a local successor has a side in another cluster, it shares one family with each such predecessor. */
+    private LineageState joined(LineageState state, ShardId shard) {
+        if (state.families().size() < 2
+                || state.family(shard).partnersOf(sideOf(shard)).isEmpty()) {
+            return state;
+        }
+        LocalLog log = new LocalLog(state, site);
+        LineageState next = state;
+        for (ShardId predecessor : log.led(shard)
+                .map(replica -> contestedPredecessors(log.neighborsOf(replica.member())))
+                .orElse(List.of())) {
+            Family both = next.family(shard).merge(next.family(predecessor));
+            next = next.with(shard, both).with(predecessor, both);
+        }
+        return next;
     }
 
     /** A shard that has followed a copy in its own cluster is a copy too, also to the sides that its name has known before. */

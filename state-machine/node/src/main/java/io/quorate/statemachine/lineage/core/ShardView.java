@@ -1,7 +1,9 @@
 package io.quorate.statemachine.lineage.core;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /** What the protocol reads of one Raft or Paxos replica. It asks only for what a rule needs, because some answers read the disk. */
 public interface ShardView {
@@ -28,4 +30,7 @@ public interface ShardView {
     Set<String> slots();
 
     List<Receiver> receivers();
+
+    /** Draws a {@link Fact.Secret}, unless a node of the shard may still run a release that would tell it to strangers. */
+    Optional<UUID> newSecret();
 }

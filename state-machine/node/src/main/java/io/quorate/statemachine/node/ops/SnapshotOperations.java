@@ -80,7 +80,8 @@ final class SnapshotOperations {
         if (shard.status().applied().value() == 0) {
             throw new AdminException("REFUSED", "shard " + name + " has no entry yet: there is nothing to keep");
         }
-        Optional<Bytes> origin = lineage.filter(any -> shard.status().versions().featureLevel() >= VersionSupport.SERVICES)
+        Optional<Bytes> origin = lineage.filter(
+                        any -> shard.status().versions().featureLevel() >= VersionSupport.SERVICES)
                 .flatMap(keeper -> keeper.adoption().originOf(new HostedView(shard)))
                 .map(ArchiveOrigin::encode);
         return start(

@@ -18,6 +18,7 @@ class FactCodecTest {
     /** The item, subject, value and example of each fact, with G for the group. They are stored, and must never change. */
     private static final Map<Fact, String> STORED = Map.ofEntries(
             Map.entry(new Fact.Voters(3), "VOTERS||3|"),
+            Map.entry(new Fact.Secret(GROUP), "VOTERS|secret/G|1|"),
             Map.entry(new Fact.StripedFiles(true), "FILES||1|"),
             Map.entry(new Fact.OpenLosses(2, "damage"), "LOSSES||2|damage"),
             Map.entry(new Fact.LossesReported(5), "REPORTED||5|"),
