@@ -150,7 +150,7 @@ class ArchitectureTest {
             .whereLayer("failover")
             .mayOnlyBeAccessedByLayers("server", "cli")
             .whereLayer("tables")
-            .mayOnlyBeAccessedByLayers("server", "cli")
+            .mayOnlyBeAccessedByLayers("failover", "server", "cli")
             .whereLayer("state-machine")
             .mayOnlyBeAccessedByLayers("tables", "failover", "server", "cli", "tests")
             .whereLayer("wal")

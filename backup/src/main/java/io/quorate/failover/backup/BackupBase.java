@@ -57,6 +57,12 @@ record BackupBase(Map<ShardId, SavedShard> shards, long startedMillis) {
         return new BackupBase(shards, startedMillis);
     }
 
+    BackupBase without(Set<ShardId> damaged) {
+        Map<ShardId, SavedShard> others = new HashMap<>(shards);
+        others.keySet().removeAll(damaged);
+        return new BackupBase(others, startedMillis);
+    }
+
     /** Begins the layer of a shard. Its constructor and its methods throw {@link ArchiveDamagedException} for damaged digests. */
     LayerWriter writer(ArchiveStore place, String path, ShardId shard) throws IOException {
         Optional<LayeredState> earlier = Optional.ofNullable(shards.get(shard))

@@ -1,6 +1,7 @@
 package io.quorate.failover.backup;
 
 import io.quorate.failover.backup.BackupManifest.SavedShard;
+import io.quorate.failover.backup.CopyReceipts.Receipt;
 import io.quorate.failover.backup.ShardInventory.Source;
 import io.quorate.failover.calls.PolicyCalls;
 import io.quorate.failover.calls.StoredPolicy;
@@ -14,7 +15,10 @@ import io.quorate.statemachine.node.NodeModules;
 import io.quorate.statemachine.node.ops.LineageOperations;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.wal.archive.ArchiveDamagedException;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +27,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 
-/** Copies shards until the cluster's inventory is the same before and after, and then commits the backup. */
+/**
+ * Copies shards until the cluster's inventory is the same before and after, and then commits the backup. Shards that may exchange messages are
+ * copied from one {@link RouteCut}.
+ */
 final class BackupCreation implements BackupProcedure.Copying {
     private static final int MAX_ROUNDS = 20;
     /** A restart of its node ends a copy, which is then started again. */
@@ -33,7 +40,7 @@ final class BackupCreation implements BackupProcedure.Copying {
     private final ClusterCalls calls;
     private final BackupPlace place;
     private final BackupReport report;
-    private final Map<Source, SavedShard> saved = new HashMap<>();
+    private final Map<Source, Receipt> saved = new HashMap<>();
     private final boolean scheduled;
     private final Map<String, String> zones = new TreeMap<>();
     private Optional<StoredPolicy> failover = Optional.empty();
@@ -101,8 +108,8 @@ final class BackupCreation implements BackupProcedure.Copying {
     BackupManifest copy(CopyReceipts receipts, UUID id, BackupBase earlier) throws IOException {
         base = earlier;
         readSettings();
-        for (CopyReceipts.Receipt receipt : receipts.inherited()) {
-            saved.put(receipt.source(), receipt.shard());
+        for (Receipt receipt : receipts.inherited()) {
+            saved.put(receipt.source(), receipt);
             receipt.gaps().forEach(report::lacks);
         }
         ShardInventory inventory = copyAll(receipts);
@@ -122,7 +129,7 @@ final class BackupCreation implements BackupProcedure.Copying {
                                 "shard " + shard.name()
                                         + " may lack routes, settings or striped files, because its restore is unfinished; repeat 'quorate backup restore' with the --number of its backup"));
         List<SavedShard> shards = inventory.shards().stream()
-                .map(shard -> saved.get(shard).withStandby(inventory.restoresAsStandby(shard)))
+                .map(shard -> saved.get(shard).shard().withStandby(inventory.restoresAsStandby(shard)))
                 .toList();
         return new BackupManifest(
                 id,
@@ -136,7 +143,8 @@ final class BackupCreation implements BackupProcedure.Copying {
                 report.gaps(),
                 scheduled,
                 schedule,
-                Optional.empty());
+                Optional.empty(),
+                provenRoutes(inventory));
     }
 
     private List<SavedFamily> lineageOf(ShardInventory inventory) {
@@ -161,12 +169,14 @@ final class BackupCreation implements BackupProcedure.Copying {
             try {
                 ShardInventory inventory = ShardInventory.read(calls);
                 saved.keySet().retainAll(inventory.shards());
+                for (RouteGroup group : inventory.groups()) {
+                    if (cutOf(inventory.membersOf(group)).isEmpty()) {
+                        copyTogether(inventory, group, receipts);
+                    }
+                }
                 for (Source shard : inventory.shards()) {
                     if (!saved.containsKey(shard)) {
-                        report.progress("copying shard " + shard.name() + " (" + (saved.size() + 1) + " of "
-                                + inventory.shards().size() + ")");
-                        saved.put(shard, copy(shard, receipts));
-                        failures = 0;
+                        copy(inventory, List.of(shard), Optional.empty(), receipts);
                     }
                 }
                 if (inventory.equals(ShardInventory.read(calls))) {
@@ -187,25 +197,90 @@ final class BackupCreation implements BackupProcedure.Copying {
                 "shards or routes changed during each of " + MAX_ROUNDS + " attempts; repeat the backup later");
     }
 
-    private SavedShard copy(Source shard, CopyReceipts receipts) throws IOException {
+    /** Returns the cut from which all members of a group were copied. Copies of different cuts do not add up. */
+    private Optional<RouteCut.Mark> cutOf(List<Source> members) {
+        return RouteCut.Mark.sharedBy(members.stream()
+                .map(member -> Optional.ofNullable(saved.get(member)).flatMap(Receipt::cut))
+                .toList());
+    }
+
+    /** Does nothing if no member's application has messages. */
+    private void copyTogether(ShardInventory inventory, RouteGroup group, CopyReceipts receipts) throws IOException {
+        List<Source> members = inventory.membersOf(group);
+        report.progress("fixing the states of " + group);
+        boolean ofStandbys = members.stream().anyMatch(inventory::restoresAsStandby);
+        try (RouteCut cut = new RouteCut(calls, group)) {
+            cut.take(ofStandbys, () -> {
+                report.checkNotStopped();
+                if (!inventory.equals(ShardInventory.read(calls))) {
+                    throw new AdminException(AdminError.FAILED, "shards or routes have changed meanwhile");
+                }
+            });
+            if (cut.mark().isPresent()) {
+                copy(inventory, members, Optional.of(cut), receipts);
+            }
+        } catch (ArchiveDamagedException e) {
+            if (Collections.disjoint(base.shards().keySet(), group.shards())) {
+                throw e;
+            }
+            report.warn("an earlier backup of " + group + " is damaged, so this one is a full copy: " + e.getMessage());
+            base = base.without(group.shards());
+            copyTogether(inventory, group, receipts);
+        }
+    }
+
+    /** Copies all these shards or none. */
+    private void copy(ShardInventory inventory, List<Source> shards, Optional<RouteCut> cut, CopyReceipts receipts)
+            throws IOException {
         BackupFolder backup = place.folder(receipts.number());
-        String path = receipts.nextPath(shard.name());
-        SavedShard copied;
+        saved.keySet().removeAll(shards);
+        List<String> paths = new ArrayList<>();
+        List<SavedShard> copies = new ArrayList<>();
         try {
-            copied = new ShardBackup(
-                            admin,
-                            scheduled ? backup.place() : backup,
-                            scheduled ? backup.prefix() + path : path,
-                            report,
-                            scheduled,
-                            base)
-                    .copy(shard.name());
+            for (Source shard : shards) {
+                report.progress("copying shard " + shard.name() + " (" + (saved.size() + copies.size() + 1) + " of "
+                        + inventory.shards().size() + ")");
+                String path = receipts.nextPath(shard.name());
+                paths.add(path);
+                copies.add(new ShardBackup(
+                                admin,
+                                scheduled ? backup.place() : backup,
+                                scheduled ? backup.prefix() + path : path,
+                                report,
+                                scheduled,
+                                base)
+                        .from(cut.filter(taken -> taken.hasFixed(shard.name())))
+                        .copy(shard.name()));
+            }
         } catch (IOException | AdminException e) {
-            discard(backup.below(path));
+            paths.forEach(path -> discard(backup.below(path)));
             throw e;
         }
-        receipts.add(path, base.startedMillis(), shard, copied, report.gaps());
-        return copied;
+        for (int i = 0; i < shards.size(); i++) {
+            Receipt receipt = new Receipt(
+                    receipts.run(),
+                    base.startedMillis(),
+                    shards.get(i),
+                    copies.get(i),
+                    report.gaps(),
+                    cut.flatMap(RouteCut::mark));
+            receipts.add(paths.get(i), receipt);
+            saved.put(receipt.source(), receipt);
+        }
+        failures = 0;
+    }
+
+    /** Warns of the others. */
+    private List<String> provenRoutes(ShardInventory inventory) {
+        List<String> proven = new ArrayList<>();
+        for (RouteGroup group : inventory.groups()) {
+            Optional<RouteCut.Mark> cut = cutOf(inventory.membersOf(group));
+            cut.flatMap(RouteCut.Mark::doubt).map(group::unproven).ifPresent(report::warn);
+            if (cut.filter(RouteCut.Mark::proven).isPresent()) {
+                proven.addAll(group.routes());
+            }
+        }
+        return proven;
     }
 
     private void discard(BackupFolder unused) {

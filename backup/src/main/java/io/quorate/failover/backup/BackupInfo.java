@@ -1,5 +1,6 @@
 package io.quorate.failover.backup;
 
+import io.quorate.statemachine.cluster.protocol.AdminJson.IfSet;
 import io.quorate.topology.ClusterId;
 import io.quorate.topology.ShardId;
 import java.time.Instant;
@@ -13,12 +14,20 @@ import java.util.Optional;
  * @param started the backup has the writes that were acknowledged before this time
  * @param scheduled whether a schedule made it, so that it shares data with other backups and expires
  * @param gaps what the backup may lack; empty if it is complete, and in backups of release 0.3
+ * @param provenRoutes the routes whose shards exchange messages, and were copied so that each message is either applied or pending
  */
 public record BackupInfo(
-        int number, ClusterId cluster, Instant started, boolean scheduled, List<Shard> shards, List<String> gaps) {
+        int number,
+        ClusterId cluster,
+        Instant started,
+        boolean scheduled,
+        List<Shard> shards,
+        List<String> gaps,
+        @IfSet List<String> provenRoutes) {
     public BackupInfo {
         shards = List.copyOf(shards);
         gaps = List.copyOf(gaps);
+        provenRoutes = List.copyOf(provenRoutes);
     }
 
     /**

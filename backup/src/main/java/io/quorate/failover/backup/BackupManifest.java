@@ -31,6 +31,7 @@ import java.util.UUID;
  * @param gaps what an incomplete backup may lack; release 0.3 neither writes nor reads it
  * @param schedule that of the cluster; release 0.4 neither writes nor reads it
  * @param succession only in a scheduled backup; likewise
+ * @param provenRoutes those whose shards have messages that add up; empty in backups of release 0.8
  */
 record BackupManifest(
         UUID id,
@@ -44,7 +45,8 @@ record BackupManifest(
         @IfSet List<String> gaps,
         @IfSet boolean scheduled,
         Optional<ScheduleDeclaration> schedule,
-        Optional<Succession> succession) {
+        Optional<Succession> succession,
+        @IfSet List<String> provenRoutes) {
     private static final String MAGIC = "QUORATE-BACKUP 1 ";
     private static final String SCHEDULED_MAGIC = "QUORATE-BACKUP 2 ";
 
@@ -199,7 +201,8 @@ record BackupManifest(
                 gaps,
                 scheduled,
                 declared,
-                Optional.of(order));
+                Optional.of(order),
+                provenRoutes);
     }
 
     Bytes encode() {

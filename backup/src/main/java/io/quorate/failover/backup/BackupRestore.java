@@ -163,15 +163,8 @@ final class BackupRestore {
             steps.add(shard::configure);
             steps.add(() -> shard.finish(options.files()));
         }
-        List<ShardId> primaries = chosen.stream()
-                .filter(saved -> !saved.standby()
-                        && saved.state().isPresent()
-                        && !saved.descriptor().consensus().isMultiMaster())
-                .filter(saved ->
-                        RestoredMessages.mayHaveMessages(saved.descriptor().application()))
-                .map(SavedShard::name)
-                .toList();
-        steps.add(() -> RestoredMessages.warning(calls, primaries).ifPresent(report::warn));
+        steps.add(() ->
+                RestoredMessages.warning(calls, withoutTheirRoutes(chosen)).ifPresent(report::warn));
         if (!scope.isWhole()) {
             steps.add(() -> settings.reportOmitted(scope.omittedRoutes(), !scope.isCopy()));
         }
@@ -179,6 +172,18 @@ final class BackupRestore {
             steps.add(this::warnOfOriginal);
         }
         return steps;
+    }
+
+    /** Returns the primaries that may have messages, unless the verification has judged their whole route. */
+    private List<ShardId> withoutTheirRoutes(List<SavedShard> chosen) {
+        List<RouteGroup> judged = backup.groupsAmong(chosen);
+        return chosen.stream()
+                .filter(saved ->
+                        !saved.standby() && saved.state().isPresent() && RouteGroup.mayHaveMessages(saved.descriptor()))
+                .map(SavedShard::name)
+                .filter(shard ->
+                        judged.stream().noneMatch(group -> group.shards().contains(shard)))
+                .toList();
     }
 
     /** The plan of each shard has checked that it fits alone. This adds up the shards that will share a node. */

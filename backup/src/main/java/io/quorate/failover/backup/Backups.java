@@ -84,7 +84,7 @@ public final class Backups {
     }
 
     /**
-     * Reads a whole backup, and fails if anything is missing or damaged. It notes the result in the place, if it may write there.
+     * Reads a whole backup, and fails if anything is missing or damaged, or if the messages of a proven route do not add up. It notes the result in the place, if it may write there.
      *
      * @param number empty for the newest finished backup
      */

@@ -39,8 +39,15 @@ final class CopyReceipts {
      * @param run the id of the operation or of the schedule
      * @param startedMillis when the backup began
      * @param gaps what the backup was known to lack after this copy
+     * @param cut empty if the shard was copied alone, and in receipts of release 0.8
      */
-    record Receipt(UUID run, long startedMillis, Source source, SavedShard shard, List<String> gaps) {
+    record Receipt(
+            UUID run,
+            long startedMillis,
+            Source source,
+            SavedShard shard,
+            List<String> gaps,
+            Optional<RouteCut.Mark> cut) {
         Bytes encode() {
             return new Encoder()
                     .u8(VERSION)
@@ -97,6 +104,10 @@ final class CopyReceipts {
         return number;
     }
 
+    UUID run() {
+        return run;
+    }
+
     List<Receipt> inherited() {
         return List.copyOf(inherited);
     }
@@ -112,9 +123,9 @@ final class CopyReceipts {
     }
 
     /** @param path what {@link #nextPath} has returned for this copy */
-    void add(String path, long startedMillis, Source source, SavedShard shard, List<String> gaps) throws IOException {
+    void add(String path, Receipt receipt) throws IOException {
         String name = PREFIX + path.substring(path.lastIndexOf('/') + 1);
-        place.folder(number).content().putIfAbsent(name, new Receipt(run, startedMillis, source, shard, gaps).encode());
+        place.folder(number).content().putIfAbsent(name, receipt.encode());
     }
 
     /** Deletes the receipts of a committed backup, and the copies that it does not use. What stays harms nothing. */

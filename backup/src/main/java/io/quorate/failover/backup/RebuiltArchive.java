@@ -1,6 +1,6 @@
 package io.quorate.failover.backup;
 
-import io.quorate.topology.ShardId;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
 import io.quorate.wal.archive.ArchiveStore;
@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
@@ -34,16 +35,21 @@ final class RebuiltArchive implements ArchiveStore {
         this.state = state;
     }
 
-    /** Reads and checks the whole state. */
-    static Archive of(ArchiveStore place, LayeredState state, ShardId shard, String application, LongConsumer progress)
+    /** Reads and checks the whole state, and shows each part to a visitor. */
+    static Archive of(
+            ArchiveStore place,
+            LayeredState state,
+            ShardDescriptor shard,
+            Consumer<ShippedState> visitor,
+            LongConsumer progress)
             throws IOException {
         RebuiltArchive store = new RebuiltArchive(place, state);
-        Archive archive = Archive.open(store, shard, application);
+        Archive archive = Archive.open(store, shard.shard(), ShardBackup.applicationOf(shard));
         Archive.PieceWriter piece = archive.begin(ArchivePiece.Kind.STATE, "rebuilt");
         Cursor cursor = store.new Cursor();
         long sizeBytes = 0;
         while (cursor.copy.isEmpty()) {
-            Bytes object = cursor.next();
+            Bytes object = cursor.next(visitor);
             piece.put(object);
             sizeBytes += object.length();
             progress.accept(sizeBytes);
@@ -62,8 +68,9 @@ final class RebuiltArchive implements ArchiveStore {
             parts = new LayerReader(place, state);
         }
 
-        Bytes next() throws IOException {
+        Bytes next(Consumer<ShippedState> visitor) throws IOException {
             ShippedState part = parts.next();
+            visitor.accept(part);
             copy = part.last() ? Optional.of(part.copy()) : Optional.empty();
             number++;
             return part.toRecord(Compression.NONE).encoded();
@@ -88,9 +95,9 @@ final class RebuiltArchive implements ArchiveStore {
         if (cursor == null || cursor.number > wanted) {
             cursor = new Cursor();
         }
-        Bytes object = cursor.next();
+        Bytes object = cursor.next(part -> {});
         while (cursor.number <= wanted) {
-            object = cursor.next();
+            object = cursor.next(part -> {});
         }
         if (cursor.copy.isEmpty()) {
             cursors.set(cursor);

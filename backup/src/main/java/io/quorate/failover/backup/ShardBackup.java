@@ -68,6 +68,7 @@ final class ShardBackup {
     private final BackupReport report;
     private final boolean layered;
     private final BackupBase base;
+    private Optional<RouteCut> cut = Optional.empty();
 
     /**
      * @param layered whether the backup is a scheduled one
@@ -91,6 +92,12 @@ final class ShardBackup {
     /** Returns the application that the archive of a shard's state names. */
     static String applicationOf(ShardDescriptor shard) {
         return shard.consensus().isMultiMaster() ? GOSSIP_STATE : shard.application();
+    }
+
+    /** Takes the state from a cut if that has fixed it. A damaged base then fails the copy, because such a state can be read only once. */
+    ShardBackup from(Optional<RouteCut> fixed) {
+        cut = fixed;
+        return this;
     }
 
     SavedShard copy(ShardId name) throws IOException {
@@ -212,6 +219,9 @@ final class ShardBackup {
         try {
             return copyLayer(shard.shard(), source, base);
         } catch (ArchiveDamagedException e) {
+            if (cut.isPresent()) {
+                throw e;
+            }
             report.warn("an earlier backup of shard " + shard.shard() + " is damaged, so this one is a full copy: "
                     + e.getMessage());
             backup.below(path).clear();
@@ -220,6 +230,9 @@ final class ShardBackup {
     }
 
     private Optional<StateDownload> download(ShardId shard, Supplier<String> source) {
+        if (cut.isPresent()) {
+            return cut.get().download(shard);
+        }
         return calls.eventually(
                 calls.deadline(), "a copy of shard " + shard, () -> StateDownload.begin(calls, shard, source.get()));
     }

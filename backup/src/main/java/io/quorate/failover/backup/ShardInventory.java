@@ -12,6 +12,7 @@ import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.cluster.status.ReplicaStatus;
 import io.quorate.statemachine.service.AdminError;
 import io.quorate.statemachine.service.AdminException;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.topology.route.Route;
 import io.quorate.wal.ship.LogHistory;
@@ -26,8 +27,9 @@ import java.util.stream.Collectors;
  * The routes of a cluster, and the shards that a backup must hold.
  *
  * @param loading the shards that are being restored, and have no state yet
+ * @param groups the shards that must be copied from one cut
  */
-record ShardInventory(Map<String, Route> routes, List<Source> shards, List<ShardId> loading) {
+record ShardInventory(Map<String, Route> routes, List<Source> shards, List<ShardId> loading, List<RouteGroup> groups) {
     /**
      * A shard in its current role. Its copy is outdated once any of this changes: the half of a split that was copied as a standby may lack
      * keys that the route now sends to it.
@@ -61,6 +63,7 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
                 .collect(Collectors.toSet());
         List<Source> shards = new ArrayList<>();
         List<ShardId> loading = new ArrayList<>();
+        List<ShardDescriptor> copied = new ArrayList<>();
         for (ShardRecord record : calls.shards(calls.deadline())) {
             ShardId name = record.descriptor().shard();
             List<String> routed = routes.keySet().stream()
@@ -74,6 +77,7 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
             } else if (!name.equals(ShardId.METADATA) && record.state() != State.REMOVING && !replaced) {
                 ReplicaStatus status = calls.awaitLeaderOrMaster(name, calls.deadline());
                 LogHistory history = status.history().map(LogHistory::decode).orElse(LogHistory.NONE);
+                copied.add(record.descriptor());
                 shards.add(new Source(
                         name,
                         record.descriptor().groupId(),
@@ -83,7 +87,7 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
                         restoring.contains(record.descriptor().chunkGroupId())));
             }
         }
-        return new ShardInventory(routes, shards, loading);
+        return new ShardInventory(routes, shards, loading, RouteGroup.of(routes, copied));
     }
 
     private static List<ShardId> splitting(ClusterCalls calls) {
@@ -94,6 +98,12 @@ record ShardInventory(Map<String, Route> routes, List<Source> shards, List<Shard
                         .plan()
                         .filter(plan -> plan.isSplit() && !plan.isDone())
                         .isPresent())
+                .toList();
+    }
+
+    List<Source> membersOf(RouteGroup group) {
+        return shards.stream()
+                .filter(shard -> group.shards().contains(shard.name()))
                 .toList();
     }
 

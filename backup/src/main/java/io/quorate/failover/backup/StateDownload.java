@@ -37,7 +37,7 @@ final class StateDownload implements AutoCloseable {
     /** Comes with the last record. */
     private Optional<ShippedState.Copy> copy = Optional.empty();
 
-    private StateDownload(ClusterCalls calls, ShardId shard, String address, LogOps.Snapshot id) {
+    StateDownload(ClusterCalls calls, ShardId shard, String address, LogOps.Snapshot id) {
         this.calls = calls;
         this.shard = shard;
         this.address = address;

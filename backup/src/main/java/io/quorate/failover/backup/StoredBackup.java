@@ -3,15 +3,19 @@ package io.quorate.failover.backup;
 import io.quorate.failover.backup.BackupManifest.SavedFile;
 import io.quorate.failover.backup.BackupManifest.SavedShard;
 import io.quorate.failover.backup.BackupManifest.SavedState;
+import io.quorate.tables.messages.Ledger;
 import io.quorate.topology.Consensus;
+import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchivePiece;
+import io.quorate.wal.ship.ShippedState;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +30,8 @@ final class StoredBackup {
 
     private final BackupManifest manifest;
     private final Map<SavedState, Archive> rebuilt = new HashMap<>();
+    /** Of the states that were read completely. */
+    private final Map<SavedState, LedgerRows> ledgers = new HashMap<>();
 
     StoredBackup(int number, BackupFolder folder, BackupManifest manifest) {
         this.number = number;
@@ -60,7 +66,17 @@ final class StoredBackup {
                 Instant.ofEpochMilli(manifest.startedMillis()),
                 manifest.scheduled(),
                 shards.stream().map(this::info).toList(),
-                manifest.gaps());
+                manifest.gaps(),
+                groupsAmong(shards).stream()
+                        .flatMap(group -> group.routes().stream())
+                        .filter(manifest.provenRoutes()::contains)
+                        .toList());
+    }
+
+    /** Returns the groups whose shards are all among these. */
+    List<RouteGroup> groupsAmong(List<SavedShard> shards) {
+        return RouteGroup.of(
+                manifest.routes(), shards.stream().map(SavedShard::descriptor).toList());
     }
 
     private BackupInfo.Shard info(SavedShard shard) {
@@ -84,14 +100,12 @@ final class StoredBackup {
         SavedState state = shard.state().orElseThrow();
         if (state.layered().isPresent()) {
             if (!rebuilt.containsKey(state)) {
+                LedgerRows rows = new LedgerRows();
                 rebuilt.put(
                         state,
                         RebuiltArchive.of(
-                                data.content(),
-                                state.layered().get(),
-                                shard.name(),
-                                ShardBackup.applicationOf(shard.descriptor()),
-                                progress));
+                                data.content(), state.layered().get(), shard.descriptor(), rows::add, progress));
+                ledgers.put(state, rows);
             }
             return rebuilt.get(state);
         }
@@ -106,9 +120,9 @@ final class StoredBackup {
     }
 
     /**
-     * Reads all objects of these shards.
+     * Reads all objects of these shards, and adds up the messages of each route that is complete among them.
      *
-     * @throws IOException naming each shard that has a missing or damaged object
+     * @throws IOException naming each shard that has a missing or damaged object, or a proven route that does not add up
      */
     void verify(List<SavedShard> shards, BackupReport report) throws IOException {
         List<String> problems = new ArrayList<>();
@@ -126,6 +140,24 @@ final class StoredBackup {
             String message = folder + " is damaged or unreadable: " + String.join("; ", problems);
             throw isDamaged ? new DamagedBackupException(message) : new IOException(message);
         }
+        for (RouteGroup group : groupsAmong(shards)) {
+            audit(group, shards, report);
+        }
+    }
+
+    private void audit(RouteGroup group, List<SavedShard> shards, BackupReport report) throws IOException {
+        Map<ShardId, Ledger> found = new LinkedHashMap<>();
+        shards.stream().filter(shard -> group.shards().contains(shard.name())).forEach(shard -> shard.state()
+                .map(ledgers::get)
+                .orElseGet(LedgerRows::new)
+                .ledger()
+                .ifPresent(ledger -> found.put(shard.name(), ledger)));
+        Optional<String> doubt = RouteGroup.doubt(found);
+        if (doubt.isPresent() && manifest.provenRoutes().containsAll(group.routes())) {
+            throw new DamagedBackupException(
+                    folder + " is damaged: the messages of " + group + " do not add up: " + doubt.get());
+        }
+        doubt.map(group::unproven).ifPresent(report::warn);
     }
 
     private void verify(SavedShard shard, LongConsumer progress) throws IOException {
@@ -133,9 +165,17 @@ final class StoredBackup {
         if (shard.state().isPresent()) {
             Archive archive = open(shard, bytes -> progress.accept(read[0] = bytes));
             if (shard.state().get().layered().isEmpty()) {
+                LedgerRows rows = new LedgerRows();
+                boolean isAudited = RouteGroup.mayHaveMessages(shard.descriptor());
                 for (ArchivePiece piece : archive.manifest().pieces()) {
-                    archive.read(piece, record -> progress.accept(read[0] += record.length()));
+                    archive.read(piece, record -> {
+                        if (isAudited) {
+                            rows.add(ShippedState.decode(record.payload()));
+                        }
+                        progress.accept(read[0] += record.length());
+                    });
                 }
+                ledgers.put(shard.state().get(), rows);
             }
         }
         for (SavedFile file : shard.files()) {

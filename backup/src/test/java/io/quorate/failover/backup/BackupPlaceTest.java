@@ -51,7 +51,8 @@ class BackupPlaceTest {
                 List.of(),
                 false,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private int begin() throws IOException {

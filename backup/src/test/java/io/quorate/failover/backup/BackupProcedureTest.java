@@ -117,7 +117,10 @@ class BackupProcedureTest {
                     place.folder(receipts.number()).putIfAbsent(path + "/file-1/0", Bytes.utf8("x"));
                     copied.add(name);
                     saved.put(name, savedAt(name, path));
-                    receipts.add(path, 1, sourceOf(name), saved.get(name), List.of());
+                    receipts.add(
+                            path,
+                            new CopyReceipts.Receipt(
+                                    id, 1, sourceOf(name), saved.get(name), List.of(), Optional.empty()));
                 }
             }
             return new BackupManifest(
@@ -132,7 +135,8 @@ class BackupProcedureTest {
                     List.of("a gap"),
                     false,
                     Optional.empty(),
-                    Optional.empty());
+                    Optional.empty(),
+                    List.of());
         }
     }
 
@@ -268,8 +272,8 @@ class BackupProcedureTest {
     @Test
     void aReceiptKeepsItsStoredForm() throws IOException {
         ShardId name = SHARDS.get(0);
-        CopyReceipts.Receipt receipt =
-                new CopyReceipts.Receipt(ID, 1, sourceOf(name), savedAt(name, "data/a.1"), List.of("a gap"));
+        CopyReceipts.Receipt receipt = new CopyReceipts.Receipt(
+                ID, 1, sourceOf(name), savedAt(name, "data/a.1"), List.of("a gap"), Optional.empty());
         String json = """
                 {"run":"00000000-0000-0003-0000-000000000004","startedMillis":1,"source":{"name":"a",\
                 "group":"00000000-0000-0003-0000-000000000004","standby":false,"history":"AAA=","routes":["all"],\

@@ -3,6 +3,12 @@ package io.quorate.failover.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.quorate.topology.ClusterId;
+import io.quorate.topology.Generation;
+import io.quorate.topology.Peer;
+import io.quorate.topology.PeerId;
+import io.quorate.topology.Role;
+import io.quorate.topology.ShardDescriptor;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.Archive;
 import io.quorate.wal.archive.ArchiveDamagedException;
@@ -15,6 +21,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -44,7 +51,10 @@ class LayeredStateTest {
     }
 
     private Archive open(LayeredState saved) throws IOException {
-        return RebuiltArchive.of(place, saved, new ShardId("s"), "kv", bytes -> {});
+        List<Peer> peers = List.of(new Peer(PeerId.parse("n1.0000000000000001"), "127.0.0.1:1", Role.VOTER));
+        ShardDescriptor shard =
+                new ShardDescriptor(new ClusterId(new UUID(0, 1)), new ShardId("s"), Generation.FIRST, "kv", peers);
+        return RebuiltArchive.of(place, saved, shard, part -> {}, bytes -> {});
     }
 
     @Test

@@ -244,7 +244,8 @@ final class ModelCluster {
                 gaps,
                 scheduled,
                 metadata.declaration(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
     }
 
     private final class Leader implements ScheduledRun.Cluster {
@@ -322,7 +323,15 @@ final class ModelCluster {
                 ShardDescriptor descriptor =
                         new ShardDescriptor(id, name, now.get(name).generation(), "kv", List.of(member));
                 saved.add(new SavedShard(descriptor, false, Optional.of(state), empty, Optional.empty(), List.of()));
-                receipts.add(path, base.startedMillis(), source, saved.get(saved.size() - 1), gaps);
+                receipts.add(
+                        path,
+                        new CopyReceipts.Receipt(
+                                receipts.run(),
+                                base.startedMillis(),
+                                source,
+                                saved.get(saved.size() - 1),
+                                gaps,
+                                Optional.empty()));
             }
             return manifest(backup, base.startedMillis(), saved, true);
         }

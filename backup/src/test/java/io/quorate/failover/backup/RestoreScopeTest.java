@@ -37,7 +37,8 @@ class RestoreScopeTest {
             List.of(),
             false,
             Optional.empty(),
-            Optional.empty());
+            Optional.empty(),
+            List.of());
 
     private static SavedShard standby(ShardId name) {
         List<Peer> peers = List.of(new Peer(PeerId.parse("n1.0000000000000001"), "127.0.0.1:1", Role.VOTER));

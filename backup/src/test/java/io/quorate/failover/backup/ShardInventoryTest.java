@@ -21,7 +21,7 @@ class ShardInventoryTest {
     }
 
     private static Stream<String> writable(Source... shards) {
-        ShardInventory inventory = new ShardInventory(Map.of(), List.of(shards), List.of());
+        ShardInventory inventory = new ShardInventory(Map.of(), List.of(shards), List.of(), List.of());
         return Stream.of(shards)
                 .filter(shard -> !inventory.restoresAsStandby(shard))
                 .map(shard -> shard.name().value());

@@ -110,12 +110,18 @@ class StoredFormsTest {
     @Test
     void theReportStays() throws IOException {
         BackupInfo.Shard shard = new BackupInfo.Shard(ORDERS, "raft", 380, 1, Optional.of("/b/state"));
-        BackupInfo backup =
-                new BackupInfo(3, new ClusterId(ID), Instant.ofEpochMilli(7), false, List.of(shard), List.of("a"));
+        BackupInfo backup = new BackupInfo(
+                3, new ClusterId(ID), Instant.ofEpochMilli(7), false, List.of(shard), List.of("a"), List.of());
         assertStoredAs(new BackupResult(backup, List.of("a"), true), """
                 {"backup":{"number":3,"cluster":"00000000-0000-0001-0000-000000000002","started":"1970-01-01T00:00:00.007Z",
                 "scheduled":false,"shards":[{"shard":"orders","consensus":"raft","bytes":380,"files":1,"archive":"/b/state"}],
                 "gaps":["a"]},"warnings":["a"],"partial":true}""");
+    }
+
+    @Test
+    void theCutInAReceiptStays() throws IOException {
+        assertStoredAs(new RouteCut.Mark(ID, 2, false, Optional.of("why")), """
+                {"id":"00000000-0000-0001-0000-000000000002","shards":2,"proven":false,"doubt":"why"}""");
     }
 
     @Test

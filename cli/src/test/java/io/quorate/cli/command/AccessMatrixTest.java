@@ -90,7 +90,7 @@ class AccessMatrixTest {
             slots.use versions.survey failover.status failover.plan failover.history arbiter.status losses.list backup.schedule.get""",
             AccessRole.OPERATOR, """
             digest checkpoint versions.raise versions.defer slots.change objects.list objects.change archive.check archive.complete engine.check
-            backup.begin backup.read backup.chain restore.marks restore.mark lineage.list lineage.adopt lineage.separate
+            backup.begin backup.hold backup.fix backup.renew backup.read backup.chain restore.marks restore.mark lineage.list lineage.adopt lineage.separate
             backup.schedule.mark backup.schedule.check backup.schedule.set backup.schedule.remove restore.advance restore.discard restore.abandon
             backup.place.allows backup.place.mark backup.place.check backup.place.find backup.place.list backup.place.delete
             restore.omit scrub.post backup.schedule.confirm backup.schedule.lapse backup.schedule.keep

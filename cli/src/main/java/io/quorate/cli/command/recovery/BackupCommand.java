@@ -43,7 +43,7 @@ import picocli.CommandLine.Parameters;
         description = {
             "Backs up and restores all shards, with their settings, routes and striped files.",
             "",
-            "Each shard is consistent by itself, but different shards are copied at different moments."
+            "Each shard is consistent by itself, and the messages between the shards of a route add up."
         },
         footer = "  quorate backup create /mnt/backups",
         subcommands = {
@@ -61,6 +61,7 @@ public final class BackupCommand extends CommandGroup {
             String started,
             long bytes,
             List<BackupInfo.Shard> shards,
+            List<String> provenRoutes,
             List<String> warnings) {}
 
     record Listed(
@@ -71,6 +72,7 @@ public final class BackupCommand extends CommandGroup {
             int shards,
             boolean complete,
             List<String> gaps,
+            List<String> provenRoutes,
             long ageMillis,
             Optional<String> verified,
             Optional<String> damage,
@@ -86,6 +88,7 @@ public final class BackupCommand extends CommandGroup {
                     backup.shards().size(),
                     backup.isComplete() && found.damage().isEmpty(),
                     backup.gaps(),
+                    backup.provenRoutes(),
                     Math.max(
                             0, Duration.between(backup.started(), Instant.now()).toMillis()),
                     found.verified().map(BackupCommand::time),
@@ -210,11 +213,15 @@ public final class BackupCommand extends CommandGroup {
                             started,
                             backup.sizeBytes(),
                             backup.shards(),
+                            backup.provenRoutes(),
                             result.warnings())),
                     "backup " + backup.number() + " of " + started + " is " + outcome + ": "
                             + Amount.of(backup.shards().size(), "shard", "shards") + ", "
                             + Amount.size(backup.sizeBytes())
-                            + "; each shard is consistent by itself");
+                            + "; each shard is consistent by itself"
+                            + (backup.provenRoutes().isEmpty()
+                                    ? ""
+                                    : ", and the messages of " + backup.provenRoutes() + " add up"));
             return (result.partial() ? ExitCode.PARTLY : ExitCode.OK).status();
         }
     }
@@ -274,7 +281,7 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "verify",
-            description = "Reads a whole backup, and names what is damaged. It needs no cluster.",
+            description = "Reads a whole backup, adds up its messages, and names what is damaged. It needs no cluster.",
             footer = "  quorate backup verify /mnt/backups")
     static final class Verify extends OnBackup {
         @Override

@@ -151,6 +151,11 @@ public interface ShardShipping {
         return Optional.empty();
     }
 
+    /** Returns the application, whatever the role of this replica. */
+    default Optional<Application> application() {
+        return Optional.empty();
+    }
+
     /** Returns the application if this replica is the ready leader of a primary. */
     default Optional<Application> leadingApplication() {
         return Optional.empty();

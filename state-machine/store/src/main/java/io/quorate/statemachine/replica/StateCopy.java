@@ -26,6 +26,7 @@ import io.quorate.wal.ship.ShippedState.Row;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * A state on its way from a primary to a standby, in parts: each takes the place of a range of keys, so that it does not matter what was
@@ -192,6 +193,26 @@ public final class StateCopy {
     /** Takes the parts of a state, one after the other; false ends it. */
     public interface Receiver {
         boolean take(ShippedState part);
+
+        /** Sees the state before its first part is read, and may block. False ends the copy. */
+        default boolean begin(StateSnapshot state) {
+            return true;
+        }
+    }
+
+    /** Returns a receiver that consists of its two methods. */
+    public static Receiver receiver(Predicate<StateSnapshot> begin, Predicate<ShippedState> take) {
+        return new Receiver() {
+            @Override
+            public boolean begin(StateSnapshot state) {
+                return begin.test(state);
+            }
+
+            @Override
+            public boolean take(ShippedState part) {
+                return take.test(part);
+            }
+        };
     }
 
     /**
@@ -199,6 +220,9 @@ public final class StateCopy {
      * @param partBytes of rows in a part, about
      */
     public static void cut(StateSnapshot state, Copy copy, int partBytes, Receiver receiver) {
+        if (!receiver.begin(state)) {
+            return;
+        }
         Cutter cutter = new Cutter(copy, partBytes, receiver);
         for (Keyspace keyspace : Keyspace.values()) {
             if (!cutter.cut(keyspace, state.uncachedView(keyspace))) {

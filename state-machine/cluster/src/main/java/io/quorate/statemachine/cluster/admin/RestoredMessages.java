@@ -5,11 +5,12 @@ import io.quorate.statemachine.cluster.protocol.LogOps;
 import io.quorate.statemachine.cluster.rpc.ClusterCalls;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.topology.ShardId;
+import io.quorate.wal.log.VersionSupport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells an operator what a restore may have done to the messages between shards, each of which has gone back to a moment of its own. */
+/** Tells an operator what happens to the messages of shards that were restored without the rest of their route. */
 public final class RestoredMessages {
     private RestoredMessages() {}
 
@@ -23,14 +24,15 @@ public final class RestoredMessages {
                 restored.stream().filter(shard -> exchanges(calls, shard)).toList();
         return affected.isEmpty()
                 ? Optional.empty()
-                : Optional.of("the shards " + affected
-                        + " may exchange messages, and each went back to a moment of its own. A message is missing if its receiver went back further than its"
-                        + " sender. Otherwise it may have been applied although its sending is undone, and is applied twice if"
-                        + " a client repeats that command. Check what must agree across shards, such as a sum");
+                : Optional.of(
+                        "the shards " + affected
+                                + " may exchange messages with shards that have not gone back with them. In a route of feature level "
+                                + VersionSupport.SERVICES
+                                + ", the nodes send again what the senders still keep, and 'quorate status' reports the rest as a possible_loss");
     }
 
     /** A shard that does not answer must not fail a finished restore, so it counts as one that does. */
-    private static boolean exchanges(ClusterCalls calls, ShardId shard) {
+    public static boolean exchanges(ClusterCalls calls, ShardId shard) {
         try {
             return calls.onLeader(HandOverOps.STATE, new LogOps.Of(shard))
                     .exchangesMessages()

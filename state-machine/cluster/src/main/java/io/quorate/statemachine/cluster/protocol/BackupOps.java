@@ -23,6 +23,19 @@ public final class BackupOps {
     public static final AdminOperation<LogOps.Snapshot, Bytes> READ =
             read("backup.read", LogOps.Snapshot.class, Bytes.class, Access.OPERATOR);
 
+    /**
+     * Logs a command that holds or releases a shard's incoming messages, if its application has messages and its feature level allows that.
+     * A hold ends by itself. Release 0.8 lacks it, and the next two.
+     */
+    public static final AdminOperation<MessageHold, Held> HOLD = new AdminOperation<>(
+            "backup.hold", MessageHold.class, Held.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
+    /** As {@link #BEGIN} for a shard that has messages, but the state is fixed before the answer, and is not read until the first {@link #READ}. */
+    public static final AdminOperation<Fix, Fixed> FIX =
+            new AdminOperation<>("backup.fix", Fix.class, Fixed.class, Access.OPERATOR, AdminOperation.Effect.PROBE);
+    /** Renews the lease of a fixed state that waits for its first read. */
+    public static final AdminOperation<LogOps.Snapshot, Empty> RENEW =
+            read("backup.renew", LogOps.Snapshot.class, Empty.class, Access.OPERATOR);
+
     /** Answers with the checksums of a replica's log. Release 0.4 lacks it. */
     public static final AdminOperation<LogOps.Of, Chain> CHAIN =
             read("backup.chain", LogOps.Of.class, Chain.class, Access.OPERATOR);
@@ -84,6 +97,22 @@ public final class BackupOps {
 
     /** @param copy empty if the shard has no state yet */
     public record Begun(Optional<LogOps.Snapshot> copy) {}
+
+    public record MessageHold(
+            ShardId shard, Bytes command, @IfSet long timeoutMillis) implements ShardRequest {}
+
+    /** @param failure why the command may not have taken effect */
+    public record Held(boolean hasMessages, Optional<String> failure) {}
+
+    /** @param query is answered from the fixed state */
+    public record Fix(
+            ShardId shard,
+            boolean smallPages,
+            Bytes query,
+            @IfSet long timeoutMillis) implements ShardRequest {}
+
+    /** Both are empty if the shard has no state yet. */
+    public record Fixed(Optional<LogOps.Snapshot> copy, Optional<Bytes> answer) {}
 
     /** @param encoded a {@code LogChain}; empty if the replica is not open */
     public record Chain(Optional<Bytes> encoded) {}

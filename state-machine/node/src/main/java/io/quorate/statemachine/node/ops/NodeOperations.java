@@ -288,6 +288,9 @@ public final class NodeOperations implements AdminHandler {
                 BackupOps.BEGIN,
                 (request, call) -> snapshots.beginBackup(
                         replica(request.shard()), request.smallPages().orElse(false), timeout(call)));
+        onShard(BackupOps.HOLD, CutOperations::hold);
+        onShard(BackupOps.FIX, (shard, request, timeout) -> CutOperations.fix(snapshots, shard, request, timeout));
+        serve(BackupOps.RENEW, snapshots::renew);
         serve(BackupOps.READ, request -> snapshots.read(request).bytes().orElse(Bytes.EMPTY));
         serve(BackupOps.CHAIN, request -> chainOf(replica(request.shard())));
         serve(BackupOps.MARKS, request -> RestoreMarks.list(metadata()));

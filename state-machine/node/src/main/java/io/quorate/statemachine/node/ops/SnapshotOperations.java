@@ -13,6 +13,7 @@ import io.quorate.statemachine.replica.StateCopy;
 import io.quorate.statemachine.service.AdminException;
 import io.quorate.statemachine.shard.multimaster.MultiMasterReplica;
 import io.quorate.statemachine.ship.Batching;
+import io.quorate.statemachine.store.StateSnapshot;
 import io.quorate.topology.ShardId;
 import io.quorate.wal.archive.SnapshotFile;
 import io.quorate.wal.engine.ThreadOwner;
@@ -36,6 +37,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +55,9 @@ final class SnapshotOperations {
     private static final int SMALL_PAGE_BYTES = 128 << 10;
 
     private static final int MOST_AT_ONCE = 4;
+    /** A fixed state costs a thread, but no buffer until it is read. */
+    private static final int MAX_WAITING = 2048;
+
     private static final long LOOK_MILLIS = 200;
     /** A reader that has not asked for so long is taken for dead. */
     private static final Duration IDLE = Duration.ofMinutes(2);
@@ -60,6 +66,8 @@ final class SnapshotOperations {
     private final SecureRandom random = new SecureRandom();
     /** Of those that are under way, by id. */
     private final Map<Long, SynchronousQueue<LogOps.Page>> pages = new ConcurrentHashMap<>();
+    /** Those among them that are fixed and not read yet, with the {@link System#nanoTime} of their last renewal. */
+    private final Map<Long, Long> waiting = new ConcurrentHashMap<>();
 
     SnapshotOperations(Supplier<ThreadOwner> hostThreads) {
         this.hostThreads = hostThreads;
@@ -87,11 +95,18 @@ final class SnapshotOperations {
         return start(
                 shard,
                 PAGE_BYTES,
-                new SnapshotFile.Writer(name, shard.descriptor().application(), origin)::write);
+                new SnapshotFile.Writer(name, shard.descriptor().application(), origin)::write,
+                Optional.empty());
     }
 
     /** Begins a copy whose pages hold only the state's records. The shard may also be a standby or a gossip shard. */
     BackupOps.Begun beginBackup(HostedShard shard, boolean smallPages, Duration timeout) {
+        return beginBackup(shard, smallPages, timeout, Optional.empty());
+    }
+
+    /** @param onFixed sees the state on the copy's thread, which then waits for the first read */
+    BackupOps.Begun beginBackup(
+            HostedShard shard, boolean smallPages, Duration timeout, Optional<Consumer<StateSnapshot>> onFixed) {
         if (shard.ordering() == Ordering.TOTAL) {
             VersionOperations.checkLeads(shard);
             try {
@@ -106,31 +121,50 @@ final class SnapshotOperations {
                 return new BackupOps.Begun(Optional.empty());
             }
         }
-        return new BackupOps.Begun(
-                Optional.of(start(shard, smallPages ? SMALL_PAGE_BYTES : PAGE_BYTES, new StateRecords()::write)));
+        return new BackupOps.Begun(Optional.of(
+                start(shard, smallPages ? SMALL_PAGE_BYTES : PAGE_BYTES, new StateRecords()::write, onFixed)));
     }
 
     private LogOps.Snapshot start(
-            HostedShard shard, int pageBytes, BiConsumer<ShippedState, ByteArrayOutputStream> format) {
+            HostedShard shard,
+            int pageBytes,
+            BiConsumer<ShippedState, ByteArrayOutputStream> format,
+            Optional<Consumer<StateSnapshot>> onFixed) {
         ThreadOwner threads = hostThreads.get();
-        long id = admit();
+        long id = admit(onFixed.isPresent());
+        Predicate<StateSnapshot> begin = state -> {
+            onFixed.ifPresent(listener -> listener.accept(state));
+            return onFixed.isEmpty() || hand(shard, id, new LogOps.Page(Optional.empty(), Optional.empty()), threads);
+        };
         threads.tasks("snapshot-" + shard.descriptor().shard(), Stop.FINISH)
-                .newThread(() -> copy(shard, id, pageBytes, format, threads))
+                .newThread(() -> copy(shard, id, pageBytes, format, begin, threads))
                 .start();
         return new LogOps.Snapshot(id);
     }
 
-    private synchronized long admit() {
-        if (pages.size() >= MOST_AT_ONCE) {
+    private synchronized long admit(boolean waits) {
+        if (!waits) {
+            checkRoom();
+        } else if (waiting.size() >= MAX_WAITING) {
+            throw new AdminException(
+                    "REFUSED", "the shard's leader keeps " + MAX_WAITING + " fixed states for backups already");
+        }
+        long id = random.nextLong(1, Long.MAX_VALUE);
+        pages.put(id, new SynchronousQueue<>());
+        if (waits) {
+            waiting.put(id, System.nanoTime());
+        }
+        return id;
+    }
+
+    private void checkRoom() {
+        if (pages.keySet().stream().filter(id -> !waiting.containsKey(id)).count() >= MOST_AT_ONCE) {
             throw new AdminException(
                     "REFUSED",
                     "the shard's leader gives out " + MOST_AT_ONCE
                             + " snapshots already: wait for one. That of a command" + " that was killed ends after "
                             + IDLE.toMinutes() + " minutes");
         }
-        long id = random.nextLong(1, Long.MAX_VALUE);
-        pages.put(id, new SynchronousQueue<>());
-        return id;
     }
 
     private void copy(
@@ -138,13 +172,14 @@ final class SnapshotOperations {
             long id,
             int pageBytes,
             BiConsumer<ShippedState, ByteArrayOutputStream> format,
+            Predicate<StateSnapshot> begin,
             ThreadOwner threads) {
         try {
             ByteArrayOutputStream page = new ByteArrayOutputStream();
-            StateCopy.Receiver receiver = part -> {
+            StateCopy.Receiver receiver = StateCopy.receiver(begin, part -> {
                 format.accept(part, page);
                 return page.size() < pageBytes && !part.last() || hand(shard, id, taken(page, part), threads);
-            };
+            });
             if (shard instanceof MultiMasterReplica replica) {
                 replica.copyState(id, Batching.DEFAULT.bytes(), receiver);
             } else {
@@ -154,6 +189,7 @@ final class SnapshotOperations {
             log.warn("[{}] no snapshot is given out", shard.descriptor().shard(), e);
         } finally {
             pages.remove(id);
+            waiting.remove(id);
         }
     }
 
@@ -165,14 +201,14 @@ final class SnapshotOperations {
 
     /** False if nobody takes it. */
     private boolean hand(HostedShard shard, long id, LogOps.Page page, ThreadOwner threads) {
-        long deadline = System.nanoTime() + IDLE.toNanos();
+        long began = System.nanoTime();
         SynchronousQueue<LogOps.Page> reader = pages.get(id);
         try {
             while (pages.containsKey(id)
                     && !threads.isStopped()
                     && (shard.ordering() == Ordering.PER_ORIGIN
                             || !shard.shipping().awaitsEndOfCopies())
-                    && System.nanoTime() - deadline < 0) {
+                    && System.nanoTime() - waiting.getOrDefault(id, began) < IDLE.toNanos()) {
                 if (reader.offer(page, LOOK_MILLIS, TimeUnit.MILLISECONDS)) {
                     return true;
                 }
@@ -192,13 +228,24 @@ final class SnapshotOperations {
                     "its node has closed or replaced the replica, was not asked for " + IDLE.toMinutes()
                             + " minutes, or has failed and says why in its log");
         }
+        if (waiting.containsKey(request.id())) {
+            checkRoom();
+        }
         try {
             LogOps.Page page = queue.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            if (page != null) {
+                waiting.remove(request.id());
+            }
             return page == null ? new LogOps.Page(Optional.empty(), Optional.empty()) : page;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AdminException("INTERRUPTED", "its node stops", e);
         }
+    }
+
+    Empty renew(LogOps.Snapshot request) {
+        waiting.computeIfPresent(request.id(), (id, renewed) -> System.nanoTime());
+        return EMPTY;
     }
 
     /** No more is wanted; may be repeated. */

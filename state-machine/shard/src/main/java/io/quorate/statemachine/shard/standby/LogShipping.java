@@ -217,7 +217,8 @@ public final class LogShipping implements ShardShipping {
 
     @Override
     public void copyState(long id, int partBytes, StateCopy.Receiver receiver) {
-        state.reader().copy(id, partBytes, part -> receiver.take(checksums.addTo(part)));
+        state.reader()
+                .copy(id, partBytes, StateCopy.receiver(receiver::begin, part -> receiver.take(checksums.addTo(part))));
     }
 
     @Override
@@ -419,6 +420,11 @@ public final class LogShipping implements ShardShipping {
     @Override
     public Optional<Inspectable.Report> inspection() {
         return migration().flatMap(leads -> state.reader().inspection());
+    }
+
+    @Override
+    public Optional<Application> application() {
+        return Optional.of(state.application());
     }
 
     @Override
