@@ -160,6 +160,9 @@ public final class NodeDaemon implements AutoCloseable {
         config.store().heapBudgetBytes().ifPresent(node::heapBudgetBytes);
         node.rowCache(config.store().rowCache());
         config.tls().ifPresent(node::tls);
+        if (config.allowAnybody()) {
+            node.allowAnybody();
+        }
         config.accessFile().ifPresent(file -> node.access(AccessFile.read(file, config.tls())));
         return node;
     }

@@ -69,6 +69,7 @@ public final class NodeBuilder {
     private ExpectedModules expectedModules = ExpectedModules.NONE;
     private Periods periods = Periods.REAL;
     private HeapShares heap = HeapShares.ofJvm();
+    private boolean allowAnybody;
 
     NodeBuilder(NodeId node, String address, Path dataDirectory) {
         NodeAddress.checkAdvertised(address);
@@ -97,9 +98,18 @@ public final class NodeBuilder {
         return this;
     }
 
-    /** Secures all connections. Without TLS, anyone who reaches the node's port can read and change everything. */
+    /** Secures all connections. Without mutual TLS, the node listens only on a loopback address, unless you {@link #allowAnybody}. */
     public NodeBuilder tls(TlsFiles files) {
         this.tls = Optional.of(files);
+        return this;
+    }
+
+    /**
+     * Lets the node listen on any address without mutual {@link #tls}. Anyone who reaches its port can then administer the cluster and act
+     * as a node, so use it only in a network that admits no other callers.
+     */
+    public NodeBuilder allowAnybody() {
+        this.allowAnybody = true;
         return this;
     }
 
@@ -177,14 +187,15 @@ public final class NodeBuilder {
 
     private NodeExtras extras() {
         if (initialPeers.isEmpty() && initialShards.isEmpty() && initialRoutes.isEmpty()) {
-            return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods, heap);
+            return new NodeExtras(Optional.empty(), interceptor, expectedModules, periods, heap, allowAnybody);
         }
         return new NodeExtras(
                 Optional.of(new BootstrapPlan(initialPeers, initialShards, initialRoutes)),
                 interceptor,
                 expectedModules,
                 periods,
-                heap);
+                heap,
+                allowAnybody);
     }
 
     /** Sizes RocksDB's caches and write buffers; the default is {@link RocksDbMemory#forMachine}. It has no effect with {@link #stores}. */
@@ -318,7 +329,8 @@ public final class NodeBuilder {
      * Starts the node. A new node then waits for its {@link #bootstrap}, or for {@link ClusterAdmin} to make it part of a cluster.
      * If the start fails, it throws the first cause and nothing stays open, so it may be tried again.
      *
-     * @throws IllegalArgumentException if there are initial shards but no peers, or a shard is listed twice or lacks its application
+     * @throws IllegalArgumentException if there are initial shards but no peers, or a shard is listed twice or lacks its application, or
+     *     if the node would listen beyond loopback without mutual TLS
      * @throws io.quorate.statemachine.identity.DataDirectoryException if the data directory is another node's, in use, damaged or newer
      * @throws IOException if a shard's directory is damaged or the port is taken
      */

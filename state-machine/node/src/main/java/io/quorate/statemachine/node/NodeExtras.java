@@ -11,13 +11,15 @@ import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
  * The settings of a {@link NodeBuilder} that are not in {@link NodeConfig}.
  *
  * @param interceptor sees every call that arrives at the node's port
+ * @param allowAnybody as {@link NodeBuilder#allowAnybody}
  */
 record NodeExtras(
         Optional<BootstrapPlan> bootstrap,
         Optional<ServerInterceptor> interceptor,
         ExpectedModules modules,
         Periods periods,
-        HeapShares heap) {
+        HeapShares heap,
+        boolean allowAnybody) {
     static final NodeExtras NONE =
-            new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL, HeapShares.ofJvm());
+            new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL, HeapShares.ofJvm(), false);
 }

@@ -273,6 +273,9 @@ public final class QuorateNode implements AutoCloseable {
     private QuorateNode(NodeConfig config, HostOpening opening, NodeExtras extras, Closeable own) throws IOException {
         RatisCompatibility.checkForNode();
         Library.checkForNode(config.tls().isPresent());
+        if (!extras.allowAnybody()) {
+            StartWarnings.refuseOpenPort(config);
+        }
         this.config = config;
         this.own = own;
         this.opening = opening;

@@ -7,7 +7,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 
-/** Finds the settings with which a node starts, but is unreachable or unsafe. The daemon's file refuses some of them; a program may have its reasons. */
+/** Finds the settings with which a node would be unreachable or unsafe. */
 final class StartWarnings {
     /** A primary that has lost its connection may wait for 10 s before it calls again. */
     private static final Duration MIN_SAFE_SILENCE = Duration.ofSeconds(15);
@@ -18,7 +18,7 @@ final class StartWarnings {
         String advertised = hostOf(config.address());
         found.advertised(advertised);
         config.tls().ifPresent(files -> found.certificate(files, advertised));
-        if (config.tls().filter(TlsFiles::mutual).isEmpty() && !isLoopback(hostOf(config.listen()))) {
+        if (isOpenToAnybody(config)) {
             found.warn("whoever reaches " + config.listen()
                     + " may administer the cluster and speak as one of its nodes, because it has no mutual TLS");
         }
@@ -29,6 +29,20 @@ final class StartWarnings {
                         + " ms, so one may replace a primary that is only reconnecting; allow at least "
                         + MIN_SAFE_SILENCE.toSeconds() + " s"));
         found.places("archivePlaces", config.shipping().archivePlaces().orElse(List.of()));
+    }
+
+    /** Refuses a port at which callers from other machines would have to prove nothing. */
+    static void refuseOpenPort(NodeConfig config) {
+        if (isOpenToAnybody(config)) {
+            throw new IllegalArgumentException(config.listen()
+                    + " is not a loopback address, and without mutual TLS any caller could read and change everything:"
+                    + " call tls(...) on the node's builder, listen on 127.0.0.1,"
+                    + " or call allowAnybody() if the network admits only trusted callers");
+        }
+    }
+
+    private static boolean isOpenToAnybody(NodeConfig config) {
+        return config.tls().filter(TlsFiles::mutual).isEmpty() && !isLoopback(hostOf(config.listen()));
     }
 
     private static String hostOf(String address) {

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.node;
 
+import io.quorate.statemachine.raft.TlsFiles;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -40,6 +42,23 @@ class QuorateNodeTest {
 
     static int freePort() {
         return LoopbackPorts.pick(1).get(0);
+    }
+
+    @Test
+    void aPortBeyondLoopbackNeedsMutualTlsOrThePermissionOfTheProgram() throws IOException {
+        int port = freePort();
+        Path data = directory.resolve("open");
+        NodeBuilder node = QuorateNode.builder("n1", "127.0.0.1:" + port, data).listen("0.0.0.0:" + port);
+        Path pem = directory.resolve("unread.pem");
+
+        assertThatIllegalArgumentException().isThrownBy(node::start).withMessageContaining("allowAnybody()");
+        assertThatIllegalArgumentException()
+                .isThrownBy(QuorateNode.builder("n1", "127.0.0.1:" + port, data).listen("0.0.0.0:" + port).tls(new TlsFiles(pem, pem, pem, false))::start)
+                .withMessageContaining("without mutual TLS");
+        assertThat(data).doesNotExist();
+
+        node.allowAnybody().start().close();
+        assertThat(data).isNotEmptyDirectory();
     }
 
     /** Goes on whether or not it is interrupted, as what opens a directory may. */
