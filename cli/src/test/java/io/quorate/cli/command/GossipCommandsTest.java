@@ -83,6 +83,11 @@ class GossipCommandsTest {
             assertThat(at(node % 3 + 1, "kv get carts k" + node + " --token " + token(written)))
                     .isEqualTo("v" + node);
         }
+        nodes.run("shards create likes --consensus gossip");
+        String foreign = token(at(1, "kv put likes k1 other"));
+        assertThat(attempt(1, "kv get carts k1 --token " + foreign))
+                .satisfies(run -> assertThat(run.status()).isEqualTo(ExitCode.REFUSED.status()))
+                .satisfies(run -> assertThat(run.err()).contains("another shard"));
         assertThat(attempt(1, "kv cas carts k1 --expect v1 --set v2"))
                 .satisfies(run -> assertThat(run.status()).isEqualTo(ExitCode.REFUSED.status()))
                 .satisfies(run -> assertThat(run.err()).contains("compare-and-set", "use a counter"));

@@ -93,6 +93,11 @@ public final class KeyedState {
         return prepare(view, command, encoded, dot, seen, nowMillis);
     }
 
+    /** Returns the context of a well-formed command; it is empty if the command has none. */
+    public static VersionVector contextOf(Bytes command) {
+        return Effect.contextOf(MergeCommand.decode(command)).orElse(VersionVector.EMPTY);
+    }
+
     private Bytes prepare(
             KeyView view, MergeCommand command, Bytes encoded, Dot dot, VersionVector seen, long nowMillis) {
         long time = clock.next(nowMillis, seen.get(dot.origin()) < dot.sequence() - 1);

@@ -1,5 +1,7 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.wal.merge.VersionVector;
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.conflict.WriteRefusedException;
 import io.quorate.gossip.replication.GossipReplica;
@@ -88,6 +90,7 @@ final class ClientWrites {
     private final Origin self;
     private final GossipReplica core;
     private final SpaceLimits space;
+    private final ShardMark mark;
 
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
@@ -102,7 +105,8 @@ final class ClientWrites {
     private boolean begun;
     private OptionalLong firstWriteNanos = OptionalLong.empty();
 
-    ClientWrites(Origin self, GossipReplica core, SpaceLimits space) {
+    ClientWrites(Origin self, GossipReplica core, SpaceLimits space, ShardMark mark) {
+        this.mark = mark;
         this.space = space;
         this.self = self;
         this.core = core;
@@ -230,6 +234,13 @@ final class ClientWrites {
         }
     }
 
+    private Rejected rejection(Bytes command, VersionVector applied, WriteRefusedException refusal) {
+        if (refusal.reason() == WriteRefusedException.Reason.BEHIND && mark.isForeign(KeyedState.contextOf(command), applied)) {
+            return new Rejected(RejectReason.INVALID, "the context is of another shard, or of an earlier one of this name; read the key again");
+        }
+        return new Rejected(refusal.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID, refusal.getMessage());
+    }
+
     private Rejected late() {
         return new Rejected(RejectReason.DEADLINE, "the deadline passed while the write waited at replica " + self);
     }
@@ -300,8 +311,7 @@ final class ClientWrites {
                                 core.replicas()));
                 bytes.addAndGet(BYTES_PER_WRITE);
             } catch (WriteRefusedException e) {
-                RejectReason reason = e.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID;
-                request.outcomes().completed(position, new Rejected(reason, e.getMessage()));
+                request.outcomes().completed(position, rejection(request.commands().get(position), keys.applied(), e));
             }
             if (sizeBytes >= BATCH_BYTES) {
                 propose();

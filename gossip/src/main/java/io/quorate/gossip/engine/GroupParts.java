@@ -1,5 +1,6 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.topology.ShardDescriptor;
 import io.quorate.wal.engine.PeerTransport;
 import io.quorate.wal.engine.ReplicaStore;
@@ -12,4 +13,8 @@ record GroupParts(
         ReplicaStore store,
         PeerTransport transport,
         GossipThreads threads,
-        GroupFiles files) {}
+        GroupFiles files) {
+    ShardMark mark() {
+        return ShardMark.of(shard.shard(), shard.generation());
+    }
+}

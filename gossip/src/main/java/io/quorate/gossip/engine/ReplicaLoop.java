@@ -87,7 +87,7 @@ final class ReplicaLoop {
                 replicaLog.state(),
                 checkpoint,
                 ReplicationSettings.DEFAULT,
-                parts.shard().generation());
+                parts.mark());
         core.checkpointed(checkpoint);
         this.clock = new ClockGuard(keys.state());
         this.space = new SpaceLimits(parts.store(), core, replicaLog, checkpoint);
@@ -96,7 +96,7 @@ final class ReplicaLoop {
                 replicaLog.state().replicas().map(ReplicaSet::version).orElse(-1L);
         this.loop = new EventLoop(FairPool.lane(
                 parts.threads().loops(), Work.of("the event loop", parts.shard().shard(), Work.Pace.PROMPT), 1));
-        this.writes = new ClientWrites(self, core, space);
+        this.writes = new ClientWrites(self, core, space, parts.mark());
         this.disk = new LogWorker(replicaLog, core, parts.threads(), this::post);
         this.links = new ReplicaLinks(parts, file, name);
         this.pushes = new PushBuffer(links::send, this::settleAfter, System.nanoTime());
@@ -261,6 +261,10 @@ final class ReplicaLoop {
         Published now = published;
         if (now.applied().covers(token) && isMember(now) && stopped.isEmpty()) {
             return CompletableFuture.completedFuture(null);
+        }
+        if (isMember(now) && parts.mark().isForeign(token, now.applied())) {
+            return CompletableFuture.failedFuture(new IllegalArgumentException(
+                    "the session token is of another shard, or of an earlier one of this name; read without it"));
         }
         return await(
                 () -> {},

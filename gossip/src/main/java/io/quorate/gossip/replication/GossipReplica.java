@@ -1,6 +1,5 @@
 package io.quorate.gossip.replication;
 
-import io.quorate.topology.Generation;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
@@ -61,7 +60,7 @@ public final class GossipReplica {
             LogState stored,
             VersionVector checkpoint,
             ReplicationSettings settings,
-            Generation generation) {
+            ShardMark mark) {
         this.self = self;
         this.settings = settings;
         this.log = new CausalLog(stored.durable().join(checkpoint), settings.maxPendingBytes());
@@ -82,7 +81,7 @@ public final class GossipReplica {
             throw new IllegalArgumentException(
                     "replica " + self + " is newer than its set, version " + newest.version());
         }
-        this.writer = new OwnOrigin(OwnOrigin.lasting(self, generation), newest.version());
+        this.writer = new OwnOrigin(self, mark, newest.version());
         adoptNewest();
         if (stored.marker().filter(marker()::equals).isEmpty()) {
             log.mark(marker());

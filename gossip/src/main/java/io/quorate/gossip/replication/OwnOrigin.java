@@ -1,6 +1,5 @@
 package io.quorate.gossip.replication;
 
-import io.quorate.topology.Generation;
 import io.quorate.wal.merge.Origin;
 import io.quorate.wal.merge.VersionVector;
 import java.util.Collection;
@@ -14,28 +13,16 @@ final class OwnOrigin {
     /** Above every version of a replica set. */
     private static final long TEMPORARY = 1L << 47;
 
-    /** Leaves room for every version of a replica set. */
-    private static final int GENERATION_SHIFT = 40;
-
+    private final ShardMark mark;
     private final Origin self;
     private final long versionAtStart;
     private Optional<Origin> chosen = Optional.empty();
     private boolean confirmed;
 
-    OwnOrigin(Origin self, long versionAtStart) {
-        this.self = self;
+    OwnOrigin(Origin member, ShardMark mark, long versionAtStart) {
+        this.mark = mark;
+        this.self = mark.on(member);
         this.versionAtStart = versionAtStart;
-    }
-
-    /**
-     * Returns the origin that a replica continues across restarts. A restored shard has the same members as the shard that was backed up,
-     * and must not use the sequence numbers of that shard's later writes, which tokens and contexts may name.
-     */
-    static Origin lasting(Origin member, Generation generation) {
-        long predecessors = generation.created().value() - 1;
-        return predecessors == 0
-                ? member
-                : new Origin(member.peer(), 2 * TEMPORARY + (predecessors << GENERATION_SHIFT) + member.joined());
     }
 
     Origin get() {
@@ -67,6 +54,10 @@ final class OwnOrigin {
     }
 
     void choose(long random) {
-        chosen = Optional.of(confirmed ? self : new Origin(self.peer(), TEMPORARY + Math.floorMod(random, TEMPORARY)));
+        chosen = Optional.of(confirmed ? self : temporary(random));
+    }
+
+    private Origin temporary(long random) {
+        return mark.on(new Origin(self.peer(), TEMPORARY + Math.floorMod(random, TEMPORARY)));
     }
 }

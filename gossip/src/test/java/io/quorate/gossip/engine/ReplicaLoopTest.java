@@ -1,5 +1,6 @@
 package io.quorate.gossip.engine;
 
+import io.quorate.gossip.replication.ShardMark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -72,7 +73,8 @@ class ReplicaLoopTest {
             Consensus.GOSSIP);
     private static final ConflictPolicy POLICY = ConflictPolicy.of(Map.of());
     private static final Bytes PUT = new MergeCommand.Put(Bytes.utf8("key"), Bytes.utf8("value")).encode();
-    private static final VersionVector FIRST_OF_A = VersionVector.of(new Dot(A, 1));
+    private static final Origin WRITER = ShardMark.of(SHARD.shard(), SHARD.generation()).on(A);
+    private static final VersionVector FIRST_OF_A = VersionVector.of(new Dot(WRITER, 1));
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final int MAPS = 20;
     private static final long DAY_MILLIS = 86_400_000;
@@ -164,6 +166,43 @@ class ReplicaLoopTest {
         assertThat(write.join()).isInstanceOf(Rejected.class).asString().contains(reason.name(), text);
     }
 
+    private CompletableFuture<AppendOutcome> putWith(VersionVector context) {
+        Bytes key = Bytes.utf8("key");
+        return write(List.of(new MergeCommand.Put(key, key, Optional.of(context)).encode()), WriteConcern.ONE);
+    }
+
+    /** Each of these is the first write of the same node and disk, as the one that this shard has. */
+    @Test
+    void aTokenOrContextOfAnotherShardOrOfAnEarlierOneIsRefused() {
+        assertTakesAWrite();
+        for (ShardMark other : List.of(
+                ShardMark.of(new ShardId("likes"), SHARD.generation()),
+                ShardMark.of(SHARD.shard(), SHARD.generation().next()))) {
+            VersionVector token = VersionVector.of(new Dot(other.on(A), 1));
+
+            assertThatThrownBy(loop.awaitApplied(token, Duration.ZERO)::join)
+                    .hasCauseInstanceOf(IllegalArgumentException.class)
+                    .hasMessageContaining("another shard");
+            assertRejected(putWith(token), RejectReason.INVALID, "another shard");
+        }
+    }
+
+    /** Replica C stands for a node of 0.8, whose origins have no mark. */
+    @Test
+    void ownTokensAndThoseOfRelease08AreServedOrAwaited() {
+        assertTakesAWrite();
+        VersionVector mixed = FIRST_OF_A.with(new Dot(C, 1));
+        Origin peer = ShardMark.of(SHARD.shard(), SHARD.generation().recovered()).on(B);
+        assertRejected(putWith(mixed), RejectReason.UNAVAILABLE, "try again");
+        assertRejected(putWith(VersionVector.of(new Dot(peer, 1))), RejectReason.UNAVAILABLE, "try again");
+        CompletableFuture<Void> read = loop.awaitApplied(mixed, LONG);
+
+        pushFromC(0);
+
+        assertThat(read).succeedsWithin(LONG);
+        assertThat(putWith(mixed).join()).isInstanceOf(Committed.class);
+    }
+
     @Test
     void aHandoverDoesNotTrustAReportFromBeforeItBegan() {
         assertTakesAWrite();
@@ -199,7 +238,7 @@ class ReplicaLoopTest {
     @Test
     void aHaltedReplicaCanBeRemovedButNotDeleted() {
         assertTakesAWrite();
-        VersionVector more = VersionVector.of(new Dot(A, 2));
+        VersionVector more = VersionVector.of(new Dot(WRITER, 2));
         report(B, more);
         assertThatThrownBy(loop.awaitApplied(more, LONG)::join).hasMessageContaining("Remove this replica");
 
@@ -439,7 +478,7 @@ class ReplicaLoopTest {
         try {
             IntStream.range(0, 64).forEach(i -> threads.disk().execute(recovered::join));
             put();
-            assertThat(loop.awaitApplied(VersionVector.of(new Dot(A, 2)), Duration.ZERO))
+            assertThat(loop.awaitApplied(VersionVector.of(new Dot(WRITER, 2)), Duration.ZERO))
                     .failsWithin(LONG);
 
             assertRejected(put(), RejectReason.UNAVAILABLE, "has not synced");

@@ -3,7 +3,6 @@ package io.quorate.gossip.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.quorate.topology.Generation;
 import io.quorate.topology.PeerId;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.WriteConcern;
@@ -25,7 +24,7 @@ class GossipReplicaTest {
             LogState.EMPTY.with(new StoredItem.Marker(BOTH, true, VersionVector.EMPTY)),
             VersionVector.EMPTY,
             new ReplicationSettings(100, 1_000, 3_000, 4_000, 1_000, 2_000, 2),
-            Generation.FIRST);
+            new ShardMark(0));
 
     private static WriteBatch batch(Origin origin, long sequence) {
         return new WriteBatch(origin, sequence, VersionVector.EMPTY, List.of(Bytes.utf8("write")));

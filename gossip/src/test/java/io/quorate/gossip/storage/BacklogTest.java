@@ -1,5 +1,6 @@
 package io.quorate.gossip.storage;
 
+import io.quorate.gossip.replication.ShardMark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gossip.replication.Action;
@@ -53,7 +54,7 @@ class BacklogTest {
                     log.state(),
                     applied,
                     ReplicationSettings.DEFAULT,
-                    Generation.FIRST);
+                    new ShardMark(0));
         }
 
         void run(Optional<Replica> peer) throws IOException {

@@ -1,5 +1,6 @@
 package io.quorate.tests.simulation.replication;
 
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.conflict.WriteRefusedException;
 import io.quorate.gossip.replication.Action;
 import io.quorate.gossip.replication.GossipReplica;
@@ -14,7 +15,6 @@ import io.quorate.tests.simulation.RuleViolation;
 import io.quorate.tests.simulation.Simulator;
 import io.quorate.tests.simulation.VirtualDisk;
 import io.quorate.tests.simulation.VirtualProcess;
-import io.quorate.topology.Generation;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.Dot;
@@ -145,7 +145,7 @@ final class GossipNode {
         log.stream()
                 .filter(batch -> !checkpoint.applied.covers(batch.lastDot()))
                 .forEach(this::apply);
-        core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings, Generation.FIRST);
+        core = new GossipReplica(origin, addedBy, stored, checkpoint.applied, cluster.settings, new ShardMark(0));
         core.checkpointed(checkpoint.applied);
         core.admitOnly(this::admits);
         core.awaited().resume(awaited);
