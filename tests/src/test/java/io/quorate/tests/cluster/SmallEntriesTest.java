@@ -1,5 +1,9 @@
 package io.quorate.tests.cluster;
 
+import io.quorate.wal.log.RejectReason;
+import io.quorate.wal.log.AppendOutcome.Rejected;
+import io.quorate.wal.log.AppendOutcome;
+import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.HostedShard;
@@ -60,7 +64,7 @@ class SmallEntriesTest {
     }
 
     @Test
-    void aWitnessKeepsWhatAnAbsentVoterLacksAndWarnsOfItsHeap(@TempDir Path directory)
+    void aWitnessKeepsWhatAnAbsentVoterLacksAndStopsWritesBeforeItsHeapIsFull(@TempDir Path directory)
             throws ReflectiveOperationException {
         try (InProcessCluster cluster =
                 new InProcessCluster(directory, List.of(Ledger::new), UnaryOperator.identity())) {
@@ -73,10 +77,15 @@ class SmallEntriesTest {
             long lacked = leader.status().committedIndex() + 1;
 
             StripedCluster.patiently("the witness warns").until(() -> {
-                append(leader, 200);
+                tryAppend(leader, 200);
                 return witness.status().health().isPresent();
             });
             assertThat(witness.status().health().orElseThrow()).contains("this witness keeps", "heap");
+            StripedCluster.patiently("writes stop").until(() -> {
+                AppendOutcome outcome = tryAppend(leader, 100);
+                return outcome instanceof Rejected rejected && rejected.reason() == RejectReason.DISK_FULL && rejected.message().contains("heap");
+            });
+            assertThat(leader.status().committedIndex()).as("writes go on after the warning").isGreaterThan(3 * MAX_ENTRIES);
             assertThat(Replicas.firstLoggedIndex(cluster, "n3", shard)).isLessThanOrEqualTo(lacked);
 
             cluster.start(away);
@@ -84,6 +93,7 @@ class SmallEntriesTest {
                 witness.checkpoint(TIMEOUT).join();
                 return witness.status().health().isEmpty();
             });
+            StripedCluster.patiently("writes resume").until(() -> tryAppend(cluster.leader(shard), 1) instanceof Committed);
         }
     }
 
@@ -118,6 +128,15 @@ class SmallEntriesTest {
         Field field = owner.getClass().getDeclaredField(name);
         field.setAccessible(true);
         return field;
+    }
+
+    /** Returns the last outcome. */
+    private static AppendOutcome tryAppend(HostedShard leader, int count) {
+        LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
+        return IntStream.range(0, count)
+                .mapToObj(i -> leader.append(record, WriteConcern.MAJORITY, TIMEOUT).join())
+                .toList()
+                .get(count - 1);
     }
 
     private static long append(HostedShard leader, int count) {

@@ -63,6 +63,11 @@ final class EarlyPurge {
         return Math.min(cache.entries(), applied - neededAfter);
     }
 
+    /** As {@link LogDemand#crowdsHeap}. */
+    void crowdsHeap(LogCache cache, boolean crowds) {
+        demand(cache).crowdsHeap(crowds);
+    }
+
     /** Ratis ignores a compaction if nothing was applied since its newest checkpoint. This purges the log instead. Never blocks. */
     void repeatSkippedCompaction(LogCache cache) {
         if (demand(cache).takeSkippedCompaction()) {

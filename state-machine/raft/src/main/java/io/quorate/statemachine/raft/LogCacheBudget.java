@@ -83,7 +83,10 @@ final class LogCacheBudget {
         closeLongSegments(index.segmentEntries(lengths.length));
         if (nowNanos - purgesCheckedNanos >= PURGE_CHECK_NANOS) {
             purgesCheckedNanos = nowNanos;
-            purges.forEach((cache, purge) -> purge.repeatSkippedCompaction(cache));
+            purges.forEach((cache, purge) -> {
+                purge.repeatSkippedCompaction(cache);
+                purge.crowdsHeap(cache, !index.hasRoomForTransfers(entries));
+            });
             if (entries > index.maxEntries()) {
                 purge(new ArrayList<>(purges.entrySet()), entries);
             }

@@ -47,6 +47,7 @@ final class LogKeeper implements LogDemand {
     private final AtomicBoolean skipped = new AtomicBoolean();
 
     private volatile long refusedIndex = -1;
+    private volatile boolean crowdsHeap;
 
     /** Stands in for the size of a log that its engine does not measure. */
     private volatile long sampledBytes = -1;
@@ -200,7 +201,17 @@ final class LogKeeper implements LogDemand {
         refusedIndex = index;
     }
 
-    /** A witness may hold the only second copy of its entries, so no limit can apply to them. */
+    @Override
+    public void crowdsHeap(boolean crowds) {
+        crowdsHeap = crowds;
+    }
+
+    @Override
+    public boolean isOutOfHeap() {
+        return crowdsHeap && state.isWitness() && refusedIndex > state.checkpointIndex();
+    }
+
+    /** A witness may hold the only second copy of its entries, so it drops none. Its shard's writes stop instead. */
     @Override
     public Optional<String> problem() {
         if (!state.isWitness()) {
@@ -214,6 +225,6 @@ final class LogKeeper implements LogDemand {
         long entries = state.appliedIndex().value() - state.checkpointIndex();
         return Optional.of("this witness keeps " + entries + " entries for a voter that is down or lags,"
                 + " and the indexes of the node's logs exceed their share of the heap;"
-                + " start that voter, or run 'quorate peers remove', before the heap is full");
+                + " start that voter, or run 'quorate peers remove', " + (isOutOfHeap() ? "so that writes resume" : "before writes stop"));
     }
 }

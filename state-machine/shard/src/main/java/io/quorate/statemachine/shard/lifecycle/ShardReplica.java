@@ -426,7 +426,7 @@ final class ShardReplica implements HostedShard, GroupEvents {
         report.watch();
         if (context.leads()) {
             slots.invalidateGreedy();
-            retention.problem().ifPresent(refusing -> retention.checkSoon());
+            retention.watch();
         }
     }
 

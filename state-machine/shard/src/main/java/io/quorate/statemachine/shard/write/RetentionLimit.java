@@ -20,9 +20,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Stops a shard's writes while the log that slots or a witness retain {@linkplain DiskGuard#isCrowdedBy crowds} the disk of the leader,
- * of a witness, or of a voter that the majority needs.
+ * of a witness, or of a voter that the majority needs, and while the index of a witness's log takes all the heap that it may.
  * No reader loses its position, and the other shards keep their room. The leader asks the members after every few megabytes of writes, and
- * each second while it refuses. A member that does not answer sets no limit. Thread-safe.
+ * each second while it refuses, or writes to a witness. A member that does not answer sets no limit. Thread-safe.
  */
 public final class RetentionLimit {
 
@@ -49,7 +49,8 @@ public final class RetentionLimit {
     /** Returns the size of the log that this replica retains if that is too much, and otherwise 0. */
     public long excessBytes() {
         long retained = retainedBytes.getAsLong();
-        return shard.node().disk().isCrowdedBy(retained) ? retained : 0;
+        boolean isTooMuch = shard.node().disk().isCrowdedBy(retained) || shard.health().logDemand().isOutOfHeap();
+        return isTooMuch ? retained : 0;
     }
 
     /** Returns why this replica refuses writes if it leads. */
@@ -80,6 +81,15 @@ public final class RetentionLimit {
 
     void submitted(long bytes) {
         if (uncheckedBytes.addAndGet(bytes) >= CHECK_BYTES) {
+            checkSoon();
+        }
+    }
+
+    /** Is called each second on the leader. Small entries fill a witness's heap long before their bytes call for a check. */
+    public void watch() {
+        if (problem().isPresent()
+                || uncheckedBytes.get() > 0
+                        && shard.group().peers().stream().anyMatch(member -> member.role() == Role.WITNESS)) {
             checkSoon();
         }
     }
@@ -134,7 +144,7 @@ public final class RetentionLimit {
                 : "slot '" + slowest + "'; let its reader catch up, or run 'quorate slots drop'";
         crowded.put(
                 member.id(),
-                "writes are refused (DISK_FULL), because " + member.id().node() + " is short of space and retains "
+                "writes are refused (DISK_FULL), because " + member.id().node() + " is short of " + (member.role() == Role.WITNESS ? "space or heap" : "space") + " and retains "
                         + (excessBytes >> 20) + " MiB of log for " + holder);
     }
 }

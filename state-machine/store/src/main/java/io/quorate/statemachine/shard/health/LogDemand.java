@@ -30,6 +30,14 @@ public interface LogDemand {
     /** Notes that the heap is short, but that the log up to an index could not be purged. */
     default void purgeRefused(long index) {}
 
+    /** Notes whether the node's logs together take all the heap that they may. */
+    default void crowdsHeap(boolean crowds) {}
+
+    /** Returns true if a witness can neither shorten its log nor let it grow, so that its shard must refuse writes. */
+    default boolean isOutOfHeap() {
+        return false;
+    }
+
     /** Returns why the log threatens to fill the heap, or does not last for a member that receives a checkpoint. */
     default Optional<String> problem() {
         return Optional.empty();
