@@ -1,5 +1,7 @@
 package io.quorate.cli.http;
 
+import java.util.OptionalInt;
+import java.util.Optional;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.StateTransaction;
@@ -46,6 +48,17 @@ class Renames implements Application {
         return query.isEmpty()
                 ? List.of()
                 : Stream.of(query.utf8().split(" ")).map(Bytes::utf8).toList();
+    }
+
+    @Override
+    public OptionalInt trimsSinceVersion() {
+        return OptionalInt.of(1);
+    }
+
+    /** Drops nothing, so that the halves stay as they are before a trim has ended. */
+    @Override
+    public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, StateTransaction state) {
+        return Optional.empty();
     }
 
     private static ApplyResult apply(
@@ -109,6 +122,11 @@ class Renames implements Application {
         @Override
         public Bytes query(Bytes query, Predicate<Bytes> owns) {
             return existing(query, names, owns);
+        }
+
+        @Override
+        public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, ApplyContext context) {
+            return Optional.empty();
         }
 
         @Override

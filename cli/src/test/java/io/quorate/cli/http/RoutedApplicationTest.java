@@ -151,7 +151,7 @@ class RoutedApplicationTest {
                 .toList();
     }
 
-    /** The application has no trim, so both halves keep all rows. Each of the routers still has the route from before the split. */
+    /** The trim drops nothing, so both halves keep all rows. Each of the routers still has the route from before the split. */
     private static void checkAllShards(String name, List<Router> outdated) {
         List<ShardId> halves = List.of(new ShardId(name + "-a"), new ShardId(name + "-b"));
         for (Map<ShardId, QueryResult> answers : List.of(

@@ -173,27 +173,32 @@ class ValidateAndTrimTest {
     }
 
     @Test
-    void aHalfKeepsItsDataUntilEveryBuildTrimsAndAnOperatorAsks() {
+    void aSplitIsRefusedUntilEveryBuildTrimsAndEndsWithEachKeyInOneHalf() {
         create("paxos", "own", "n1, n2");
-        builds.get(1).trimsSince = OptionalInt.empty();
         List.of("a", "g", "n", "z").forEach(key -> take(whole, key + HOUR));
+        String split = "shards split " + whole + " --at m --yes";
 
-        assertThat(nodes.printed(0, "shards split " + whole + " --at m --yes"))
-                .contains("quorate shards trim " + low, "[n2]");
-        assertThat(nodes.printed(3, "shards trim " + low + " --yes")).contains("[n2]");
+        builds.forEach(build -> build.trimsSince = OptionalInt.empty());
+        assertThat(nodes.printed(3, split)).contains("both halves would keep all its data", "trimsSinceVersion");
+        builds.get(0).trimsSince = OptionalInt.of(1);
+        assertThat(nodes.printed(3, split)).contains("[n2]");
+        assertThat(nodes.printed(3, "shards trim " + whole + " --yes")).contains("[n2]");
         builds.forEach(build -> build.trimsSince = OptionalInt.of(2));
-        assertThat(nodes.printed(3, "shards trim " + low + " --yes")).contains("shards upgrade");
+        assertThat(nodes.printed(3, split)).contains("shards upgrade");
+        assertThat(nodes.replica("n1", low)).isEmpty();
         builds.forEach(build -> build.trimsSince = OptionalInt.of(1));
-        assertThat(keys(low)).isEqualTo("a g n z");
 
-        nodes.run("shards trim " + low + " --yes");
+        nodes.run(split);
         assertThat(keys(low)).isEqualTo("a g");
+        assertThat(keys(high)).isEqualTo("n z");
         nodes.run("verify " + low);
 
+        nodes.run("shards trim " + high + " --accept-all --yes");
+        take(high, "b" + HOUR);
         nodes.apply("routes: {q: {hash: [" + high + "]}}");
         assertThat(nodes.printed(3, "shards split " + high + " --at t --yes")).contains("hash");
         nodes.run("shards trim " + high + " --yes");
-        assertThat(keys(high)).isEqualTo("a g n z");
+        assertThat(keys(high)).isEqualTo("b n z");
     }
 
     private static void assertInvalid(AppendOutcome outcome, String message) {

@@ -194,6 +194,7 @@ public final class ShardSplit {
         if (request.archives().isPresent() && SplitDependents.archives(slots).isEmpty()) {
             throw source.refusal("has no archive to continue; leave out --archive");
         }
+        ShardTrim.requireBeforeSplit(cluster, source, leader.application());
         new SplitRoom(cluster, leader, halves).requireForStart();
         List<String> warnings = new ArrayList<>();
         for (ShardId half : halves) {

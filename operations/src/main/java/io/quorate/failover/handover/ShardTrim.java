@@ -1,5 +1,9 @@
 package io.quorate.failover.handover;
 
+import static io.quorate.failover.handover.Work.say;
+import static io.quorate.failover.handover.Work.poll;
+import static io.quorate.failover.handover.Work.all;
+import java.util.function.Predicate;
 import static io.quorate.failover.handover.Work.NOTHING;
 import static io.quorate.failover.handover.Work.change;
 import static io.quorate.failover.handover.Work.each;
@@ -76,6 +80,20 @@ public final class ShardTrim {
         shard.changeKeys(KeysCommand.of(Operation.ACCEPT_ALL));
     }
 
+    /** Refuses a split whose halves would keep each other's data, because a read of all shards would then see it twice. */
+    static void requireBeforeSplit(ClusterPort cluster, ShardLeader shard, String application) {
+        if (KvOwnership.appliesTo(application)) {
+            return;
+        }
+        int level = shard.state().featureLevel();
+        Optional<String> objection = level < VersionSupport.OWNERSHIP
+                ? Optional.of("it is at feature level " + level + "; run 'quorate shards upgrade'")
+                : cluster.trimSupport(shard.id).objection();
+        objection.ifPresent(why -> {
+            throw shard.refusal("cannot be split, because both halves would keep all its data: " + why);
+        });
+    }
+
     /**
      * Lets the halves of a sealed shard drop each other's keys in the background, but only on the evidence that both have its whole log.
      *
@@ -85,7 +103,7 @@ public final class ShardTrim {
             ClusterPort cluster, String application, List<ShardLeader> halves, LogState last, Consumer<String> notes) {
         return read(() -> {
             boolean complete = halves.stream().allMatch(half -> half.exists() && isSuccessor(half.state(), last));
-            return each(halves, half -> {
+            Work start = each(halves, half -> {
                 boolean divided = complete
                         && !half.state().keys().rules().equals(last.keys().rules());
                 if (!KvOwnership.appliesTo(application)) {
@@ -98,6 +116,25 @@ public final class ShardTrim {
                 }
                 return divided ? startDrop(half) : NOTHING;
             });
+            // A kv half hides the other's keys by itself, but another application may show them until they are gone.
+            return KvOwnership.appliesTo(application)
+                    ? start
+                    : all(start, each(halves, half -> half.exists() ? awaitDrop(cluster, half, 0, notes) : NOTHING));
+        });
+    }
+
+    /** Waits for as long as the trim advances. */
+    private static Work awaitDrop(ClusterPort cluster, ShardLeader half, long reached, Consumer<String> notes) {
+        Predicate<LogState> ended = state -> state.keys().stage() != OwnedKeys.Stage.DROPPING;
+        return poll(cluster.timeout().toNanos(), half::state, ended, state -> {
+            if (ended.test(state)) {
+                return NOTHING;
+            }
+            if (state.lsn() > reached) {
+                return say("shard " + half.id + " is dropping the other half's data", awaitDrop(cluster, half, state.lsn(), notes));
+            }
+            notes.accept("shard " + half.id + " has stopped dropping the other half's data; see 'quorate status'");
+            return NOTHING;
         });
     }
 
@@ -108,9 +145,6 @@ public final class ShardTrim {
             return NOTHING;
         }
         TrimSupport support = cluster.trimSupport(half.id);
-        if (support.isAbsent()) {
-            return NOTHING;
-        }
         Optional<String> objection = divided
                 ? foreignRoute(half).or(support::objection)
                 : Optional.of("the split was below feature level 10, or a half is incomplete");

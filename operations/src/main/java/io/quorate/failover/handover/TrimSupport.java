@@ -45,7 +45,7 @@ record TrimSupport(int applyVersion, Map<NodeId, Optional<Integer>> sinceVersion
     }
 
     /** Returns true if no member's build has the hook. */
-    boolean isAbsent() {
+    private boolean isAbsent() {
         return sinceVersion.values().stream().allMatch(Optional::isEmpty);
     }
 

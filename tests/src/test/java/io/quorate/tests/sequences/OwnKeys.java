@@ -1,5 +1,7 @@
 package io.quorate.tests.sequences;
 
+import java.util.function.Predicate;
+import java.util.OptionalInt;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvResult;
@@ -35,6 +37,11 @@ final class OwnKeys implements StatefulApplication {
     }
 
     @Override
+    public OptionalInt trimsSinceVersion() {
+        return OptionalInt.of(1);
+    }
+
+    @Override
     public OwnState open(ShardId shard, Path directory) throws Exception {
         return new Keys(new TreeSet<>());
     }
@@ -44,6 +51,12 @@ final class OwnKeys implements StatefulApplication {
         public ApplyResult apply(LogEntry entry, ApplyContext context) {
             keys.add(((KvCommand.Put) KvCommand.decode(entry.payload())).key().utf8());
             return ApplyResult.of(new KvResult.Done().encode());
+        }
+
+        @Override
+        public Optional<Bytes> trim(LogEntry entry, Predicate<Bytes> keeps, Bytes from, ApplyContext context) {
+            keys.removeIf(key -> !keeps.test(Bytes.utf8(key)));
+            return Optional.empty();
         }
 
         @Override

@@ -125,7 +125,7 @@ public interface Application {
     }
 
     /**
-     * Returns the first apply version that has {@link #trim}, or empty if the halves of a split keep all data. A build that adds it to a
+     * Returns the first apply version that has {@link #trim}, or empty if the shard cannot be split. A build that adds it to a
      * running application raises {@link #version}, and returns that number from then on.
      */
     default OptionalInt trimsSinceVersion() {
