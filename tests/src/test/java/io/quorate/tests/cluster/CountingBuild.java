@@ -31,6 +31,9 @@ public final class CountingBuild implements StatefulApplication {
     /** Is added to the count in a digest, to imitate a replica that has gone wrong. */
     public volatile long drift;
 
+    /** What each entry adds to the count. Another value imitates an apply that was edited without a new version. */
+    public volatile long step = 1;
+
     /** The zeros that follow the count in a save. */
     public volatile int paddingBytes;
 
@@ -90,7 +93,7 @@ public final class CountingBuild implements StatefulApplication {
         @Override
         public ApplyResult apply(LogEntry entry, ApplyContext context) throws IOException {
             calls.add("apply");
-            count++;
+            count += step;
             if (entry.payload().equals(Bytes.utf8("!"))) {
                 throw new IOException("poison");
             }

@@ -63,8 +63,17 @@ class OwnStateBuildsTest {
                 .using(Consensus.of(engine));
         shard = cluster.found(3, "s", CountingBuild.NAME);
         raise(1);
+        Replicas.awaitSameLsn(cluster, shard);
+        NODES.stream().filter(node -> builds.get(node).paddingBytes > 0).forEach(node -> replica(node).checkpoint(TIMEOUT).join());
         write("x");
         Replicas.awaitSameLsn(cluster, shard);
+    }
+
+    /** The digests of so large a state are not recorded for replays, so only the test's own comparisons call for one. */
+    private static CountingBuild large(boolean hasViews) {
+        CountingBuild build = new CountingBuild(1, true, hasViews);
+        build.paddingBytes = 17 << 20;
+        return build;
     }
 
     @AfterEach
@@ -164,6 +173,7 @@ class OwnStateBuildsTest {
         assertThat(call("n1", PIN, pin())).doesNotContain("builds");
         assertThat(Replicas.problems(cluster, shard)).isEmpty();
 
+        replica("n3").checkpoint(TIMEOUT).join(); // The next build hashes in another way, so it must not replay.
         restart("n3", new CountingBuild(2, true, false));
         write("x");
         Replicas.awaitSameLsn(cluster, shard);
@@ -249,7 +259,7 @@ class OwnStateBuildsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos"})
     void writesCompleteWhileDigestsAndQueriesOnViewsAreBlocked(String engine) throws Exception {
-        start(engine, () -> new CountingBuild(1, true, true));
+        start(engine, () -> large(true));
         builds.values().forEach(build -> build.duringRead = blocked);
         Lsn before = cluster.leader(shard).status().applied();
         CompletableFuture<ShardVerification> verifying = verify();
@@ -281,7 +291,7 @@ class OwnStateBuildsTest {
     @ParameterizedTest
     @ValueSource(strings = {"raft", "paxos"})
     void aSlowDigestWithoutAViewSuspendsOnlyBackgroundComparisons(String engine) throws Exception {
-        start(engine, () -> new CountingBuild(1, true, false));
+        start(engine, () -> large(false));
         assertThat(pinInBackground("n1")).doesNotContain("too long");
         verifyUnderLoad();
 

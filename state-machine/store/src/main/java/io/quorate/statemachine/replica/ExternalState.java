@@ -1,5 +1,6 @@
 package io.quorate.statemachine.replica;
 
+import java.util.Optional;
 import io.quorate.wal.log.Bytes;
 import java.util.function.Supplier;
 
@@ -10,6 +11,9 @@ public interface ExternalState {
 
     /** Runs a change of both parts while nothing reads either. If it fails, the application's state is never used again. */
     <T> T change(Supplier<T> change);
+
+    /** Returns the application's digest, or empty if it has none or fails. It is called within a change. */
+    Optional<Bytes> digestInChange();
 
     /** Tells the application's state the apply version, unless it knows it already. It is called within a change. */
     void useVersion(int applyVersion);

@@ -475,6 +475,9 @@ public final class ReplicaStateMachine {
         prefetch(next.entries().records());
         List<AppendOutcome> outcomes = sequencer.apply(next.entries(), next.term(), this::applyAndReport, this::placed);
         check.applied(next.term(), new BatchOutcome(next.index(), LogRun.hash(next.entries()), digests.digest()));
+        if (store instanceof ExternalState external) {
+            check.replayed(digests.digest(), external::digestInChange);
+        }
         position = new Position(sequencer.applied(), next.term(), next.index(), sequencer.clusterTimeMillis());
         gathered.add(next);
         chain.ifPresent(kept -> kept.add(next.term(), next.index(), next.entries()));

@@ -1,6 +1,7 @@
 package io.quorate.statemachine.shard.compare;
 
 import io.quorate.statemachine.app.Inspectable;
+import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.statemachine.host.HostedShard;
 import io.quorate.statemachine.host.ShardDirectory;
 import io.quorate.statemachine.host.ShardVerification;
@@ -105,6 +106,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
     private final OutcomeExchange outcomes;
     private final StateScans scans;
     private final Map<UUID, ComparedReplica> replicas = new ConcurrentHashMap<>();
+    private final Map<UUID, DigestRecorder> recorders = new ConcurrentHashMap<>();
     private final Map<String, Verifying> verifying = new ConcurrentHashMap<>();
     private CompletableFuture<Void> round = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> search = CompletableFuture.completedFuture(null);
@@ -153,12 +155,17 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         return directory.resolve(group + ".outcomes");
     }
 
+    private static Path digestFile(Path directory, UUID group) {
+        return directory.resolve(group + ".digest");
+    }
+
     /** Deletes the files of a replica that is being removed. */
     public static void deleteFiles(Path directory, UUID group) throws IOException {
         Files.deleteIfExists(disputeFile(directory, group));
         Files.deleteIfExists(markFile(directory, group));
         new OutcomeFile(outcomeFile(directory, group)).delete();
         Files.deleteIfExists(bookmarkFile(directory, group));
+        Files.deleteIfExists(digestFile(directory, group));
     }
 
     /** Returns the newest run that a closed replica is known to have applied. */
@@ -240,6 +247,10 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
                 replica.checkOutcomesWith(driver.state().outcomes());
                 outcomes.add(replica.group, driver, group);
             }
+            if (driver.state().keepsOwnState()) {
+                Bookmark file = new Bookmark(digestFile(host.directory(), replica.group));
+                recorders.put(replica.group, new DigestRecorder(replica, driver.state(), file));
+            }
         }
     }
 
@@ -286,6 +297,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
             }
         }
         scans.expire();
+        recorders.values().forEach(recorder -> recorder.recordIfDue(System.nanoTime()));
         return CompletableFuture.allOf(logs.round(changed), outcomes.round(changed));
     }
 
@@ -293,6 +305,7 @@ public final class ReplicaComparisons implements PeerTransport.Receiver, AutoClo
         if (replicas.remove(replica.group, replica)) {
             logs.remove(replica.group);
             outcomes.remove(replica.group);
+            recorders.remove(replica.group);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.quorate.statemachine.replica.outcome;
 
+import java.util.function.Supplier;
+import io.quorate.wal.log.Bytes;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException.Source;
 import io.quorate.wal.log.LoggedOutcome;
 import io.quorate.wal.ship.OutcomeDigest;
@@ -45,6 +47,11 @@ public final class OutcomeCheck {
     private Optional<OutcomeDiffersException> difference = Optional.empty();
     private Optional<OutcomeDigest> equalToPrimary = Optional.empty();
     private long epoch;
+    private long openedLsn;
+
+    /** The digest of an own state that the replay has not reached yet. */
+    private Optional<RecordedState> recorded = Optional.empty();
+
     private long confirmedIndex = -1;
 
     /** The entries up to this one are confirmed, or were in the checkpoint. */
@@ -95,6 +102,8 @@ public final class OutcomeCheck {
         agreedLsn = lsn;
         loggedLsn = lsn;
         calledLsn = 0;
+        openedLsn = lsn;
+        recorded = recorded.filter(state -> state.after().lsn() > lsn);
         newest.ifPresent(outcome -> applied(atEpoch, outcome));
     }
 
@@ -143,6 +152,36 @@ public final class OutcomeCheck {
         while (!expected.isEmpty() && expected.firstKey() <= own.index()) {
             compare(expected.pollFirstEntry().getValue());
         }
+    }
+
+    /** Sets what an earlier run has recorded of an own state, before the state is opened. */
+    public synchronized void expect(RecordedState state) {
+        recorded = Optional.of(state);
+    }
+
+    /** Compares an own state, if it has just reached the recorded entry. The application computes its digest outside this monitor. */
+    public void replayed(OutcomeDigest own, Supplier<Optional<Bytes>> digest) {
+        if (reached(own).filter(earlier -> digest.get().filter(now -> !now.equals(earlier)).isPresent()).isPresent()) {
+            synchronized (this) {
+                difference = Optional.of(new OutcomeDiffersException(openedLsn + 1, own.lsn(), Source.EARLIER_RUN, false));
+                throw difference.get();
+            }
+        }
+    }
+
+    /** After a fork or a skip, the outcomes are others, and the recorded digest says nothing. */
+    private synchronized Optional<Bytes> reached(OutcomeDigest own) {
+        Optional<RecordedState> due = recorded.filter(state -> state.after().lsn() <= own.lsn());
+        if (due.isPresent()) {
+            recorded = Optional.empty();
+        }
+        return due.filter(state -> state.after().equals(own) && epoch > journal.acceptedEpoch())
+                .map(RecordedState::digest);
+    }
+
+    /** Returns true if the application was called after an entry, and its digest may replace the recorded one. */
+    public synchronized boolean mayRecordAfter(long lsn) {
+        return calledLsn > lsn && recorded.isEmpty() && difference.isEmpty();
     }
 
     private void compareWithEarlier(BatchOutcome own, BatchOutcome earlier) {

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
-import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
 /** Controls access to an own state: many readers or one writer, and none once it is unusable or closed. Thread-safe. */
@@ -18,7 +17,7 @@ final class OwnStateLock {
     private static final long WAIT_SECONDS = 2;
 
     private final ShardId shard;
-    private final ReadWriteLock lock = new ReentrantReadWriteLock(true);
+    private final ReentrantReadWriteLock lock = new ReentrantReadWriteLock(true);
     private final SharedUse use = new SharedUse();
     private volatile Optional<String> unusable = Optional.empty();
 
@@ -44,6 +43,10 @@ final class OwnStateLock {
     /** Returns empty if the state stays busy for a few seconds. */
     <T> Optional<T> tryAlone(Callable<T> action) {
         return attempt(lock.writeLock(), action);
+    }
+
+    boolean isShared() {
+        return lock.getReadLockCount() > 0;
     }
 
     /** Fails if the state stays busy for a few seconds. */

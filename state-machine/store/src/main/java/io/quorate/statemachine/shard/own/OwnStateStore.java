@@ -136,6 +136,11 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
         return backoff;
     }
 
+    /** Returns true while a query runs without a view. A digest would wait for it, and later queries would wait for the digest. */
+    public boolean isBeingQueried() {
+        return lock.isShared();
+    }
+
     /** Returns true if this build has a newer apply version than the shard uses, as in the middle of a rolling deploy. */
     public boolean isAheadOfItsShard() {
         return application.version() > applyVersion;
@@ -273,6 +278,17 @@ public final class OwnStateStore implements StateStore, StagingStore, ExternalSt
 
     public Optional<Bytes> digest() {
         return lock.tryAlone(() -> instance.state().digest()).orElseThrow(lock::busy);
+    }
+
+    @Override
+    public Optional<Bytes> digestInChange() {
+        try {
+            return Objects.requireNonNull(instance.state().digest(), "digest returned null");
+        } catch (Exception e) {
+            keepInterrupt(e);
+            log.warn("[{}] the application failed to compute its digest, so the replay is not compared", shard, e);
+            return Optional.empty();
+        }
     }
 
     /** Returns a snapshot to compare. For an own state, its one user row is the digest, and reading that fails if it is unknown. */
