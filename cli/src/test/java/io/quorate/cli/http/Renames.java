@@ -1,7 +1,5 @@
 package io.quorate.cli.http;
 
-import java.util.OptionalInt;
-import java.util.Optional;
 import io.quorate.statemachine.app.Application;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.app.StateTransaction;
@@ -20,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;

@@ -1,11 +1,10 @@
 package io.quorate.gossip.engine;
 
-import io.quorate.wal.merge.VersionVector;
-import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.conflict.WriteRefusedException;
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.wal.engine.MultiMasterGroup;
 import io.quorate.wal.log.AppendOutcome;
@@ -20,6 +19,7 @@ import io.quorate.wal.merge.Dot;
 import io.quorate.wal.merge.MergeCommand;
 import io.quorate.wal.merge.MergeResult;
 import io.quorate.wal.merge.Origin;
+import io.quorate.wal.merge.VersionVector;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -235,10 +235,14 @@ final class ClientWrites {
     }
 
     private Rejected rejection(Bytes command, VersionVector applied, WriteRefusedException refusal) {
-        if (refusal.reason() == WriteRefusedException.Reason.BEHIND && mark.isForeign(KeyedState.contextOf(command), applied)) {
-            return new Rejected(RejectReason.INVALID, "the context is of another shard, or of an earlier one of this name; read the key again");
+        if (refusal.reason() == WriteRefusedException.Reason.BEHIND
+                && mark.isForeign(KeyedState.contextOf(command), applied)) {
+            return new Rejected(
+                    RejectReason.INVALID,
+                    "the context is of another shard, or of an earlier one of this name; read the key again");
         }
-        return new Rejected(refusal.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID, refusal.getMessage());
+        return new Rejected(
+                refusal.reason().isRetryable() ? RejectReason.UNAVAILABLE : RejectReason.INVALID, refusal.getMessage());
     }
 
     private Rejected late() {
@@ -311,7 +315,8 @@ final class ClientWrites {
                                 core.replicas()));
                 bytes.addAndGet(BYTES_PER_WRITE);
             } catch (WriteRefusedException e) {
-                request.outcomes().completed(position, rejection(request.commands().get(position), keys.applied(), e));
+                request.outcomes()
+                        .completed(position, rejection(request.commands().get(position), keys.applied(), e));
             }
             if (sizeBytes >= BATCH_BYTES) {
                 propose();

@@ -82,12 +82,7 @@ final class ReplicaLoop {
         replicaLog.replay(checkpoint, keys::apply);
         keys.flush();
         this.core = new GossipReplica(
-                self,
-                file.replicas(),
-                replicaLog.state(),
-                checkpoint,
-                ReplicationSettings.DEFAULT,
-                parts.mark());
+                self, file.replicas(), replicaLog.state(), checkpoint, ReplicationSettings.DEFAULT, parts.mark());
         core.checkpointed(checkpoint);
         this.clock = new ClockGuard(keys.state());
         this.space = new SpaceLimits(parts.store(), core, replicaLog, checkpoint);
@@ -263,7 +258,8 @@ final class ReplicaLoop {
             return CompletableFuture.completedFuture(null);
         }
         if (isMember(now) && parts.mark().isForeign(token, now.applied())) {
-            return CompletableFuture.failedFuture(new IllegalArgumentException(
+            return CompletableFuture.failedFuture(new ReadUnavailableException(
+                    RejectReason.OTHER_HISTORY,
                     "the session token is of another shard, or of an earlier one of this name; read without it"));
         }
         return await(

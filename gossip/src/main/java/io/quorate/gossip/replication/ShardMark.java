@@ -24,7 +24,8 @@ public record ShardMark(long bits) {
 
     /** A shard that is created again or restored gets another mark, and a recovered one keeps its own. */
     public static ShardMark of(ShardId shard, Generation generation) {
-        UUID hash = UUID.nameUUIDFromBytes((shard.value() + "/" + generation.created().value()).getBytes(StandardCharsets.UTF_8));
+        UUID hash = UUID.nameUUIDFromBytes(
+                (shard.value() + "/" + generation.created().value()).getBytes(StandardCharsets.UTF_8));
         return new ShardMark(MARKED | hash.getMostSignificantBits() >>> 5);
     }
 

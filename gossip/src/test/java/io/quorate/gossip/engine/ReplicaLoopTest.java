@@ -1,6 +1,5 @@
 package io.quorate.gossip.engine;
 
-import io.quorate.gossip.replication.ShardMark;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -8,6 +7,7 @@ import io.quorate.gossip.conflict.KeyedState;
 import io.quorate.gossip.conflict.MemoryKeyStore;
 import io.quorate.gossip.replication.Message;
 import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.gossip.storage.ReplicaLog;
 import io.quorate.gossip.wire.ReplicationPacket;
@@ -26,6 +26,7 @@ import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
 import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.ReadUnavailableException;
 import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.WriteConcern;
 import io.quorate.wal.merge.ConflictPolicy;
@@ -73,7 +74,8 @@ class ReplicaLoopTest {
             Consensus.GOSSIP);
     private static final ConflictPolicy POLICY = ConflictPolicy.of(Map.of());
     private static final Bytes PUT = new MergeCommand.Put(Bytes.utf8("key"), Bytes.utf8("value")).encode();
-    private static final Origin WRITER = ShardMark.of(SHARD.shard(), SHARD.generation()).on(A);
+    private static final Origin WRITER =
+            ShardMark.of(SHARD.shard(), SHARD.generation()).on(A);
     private static final VersionVector FIRST_OF_A = VersionVector.of(new Dot(WRITER, 1));
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final int MAPS = 20;
@@ -181,8 +183,9 @@ class ReplicaLoopTest {
             VersionVector token = VersionVector.of(new Dot(other.on(A), 1));
 
             assertThatThrownBy(loop.awaitApplied(token, Duration.ZERO)::join)
-                    .hasCauseInstanceOf(IllegalArgumentException.class)
-                    .hasMessageContaining("another shard");
+                    .cause()
+                    .isInstanceOfSatisfying(ReadUnavailableException.class, refusal -> assertThat(refusal.reason())
+                            .isEqualTo(RejectReason.OTHER_HISTORY));
             assertRejected(putWith(token), RejectReason.INVALID, "another shard");
         }
     }
@@ -192,7 +195,8 @@ class ReplicaLoopTest {
     void ownTokensAndThoseOfRelease08AreServedOrAwaited() {
         assertTakesAWrite();
         VersionVector mixed = FIRST_OF_A.with(new Dot(C, 1));
-        Origin peer = ShardMark.of(SHARD.shard(), SHARD.generation().recovered()).on(B);
+        Origin peer =
+                ShardMark.of(SHARD.shard(), SHARD.generation().recovered()).on(B);
         assertRejected(putWith(mixed), RejectReason.UNAVAILABLE, "try again");
         assertRejected(putWith(VersionVector.of(new Dot(peer, 1))), RejectReason.UNAVAILABLE, "try again");
         CompletableFuture<Void> read = loop.awaitApplied(mixed, LONG);

@@ -1,12 +1,12 @@
 package io.quorate.gossip.storage;
 
-import io.quorate.gossip.replication.ShardMark;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.gossip.replication.Action;
 import io.quorate.gossip.replication.GossipReplica;
 import io.quorate.gossip.replication.ReplicaSet;
 import io.quorate.gossip.replication.ReplicationSettings;
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.gossip.wire.ReplicationCodec;
 import io.quorate.gossip.wire.ReplicationPacket;

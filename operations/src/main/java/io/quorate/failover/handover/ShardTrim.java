@@ -1,13 +1,12 @@
 package io.quorate.failover.handover;
 
-import static io.quorate.failover.handover.Work.say;
-import static io.quorate.failover.handover.Work.poll;
-import static io.quorate.failover.handover.Work.all;
-import java.util.function.Predicate;
 import static io.quorate.failover.handover.Work.NOTHING;
+import static io.quorate.failover.handover.Work.all;
 import static io.quorate.failover.handover.Work.change;
 import static io.quorate.failover.handover.Work.each;
+import static io.quorate.failover.handover.Work.poll;
 import static io.quorate.failover.handover.Work.read;
+import static io.quorate.failover.handover.Work.say;
 
 import io.quorate.statemachine.cluster.protocol.HandOverOps.LogState;
 import io.quorate.statemachine.cluster.rpc.Attempts;
@@ -27,6 +26,7 @@ import io.quorate.wal.ship.OwnedKeys;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Makes a shard own the keys that its routes send to it. A split does that by itself from feature level 10 on, so this is for earlier
@@ -131,7 +131,9 @@ public final class ShardTrim {
                 return NOTHING;
             }
             if (state.lsn() > reached) {
-                return say("shard " + half.id + " is dropping the other half's data", awaitDrop(cluster, half, state.lsn(), notes));
+                return say(
+                        "shard " + half.id + " is dropping the other half's data",
+                        awaitDrop(cluster, half, state.lsn(), notes));
             }
             notes.accept("shard " + half.id + " has stopped dropping the other half's data; see 'quorate status'");
             return NOTHING;

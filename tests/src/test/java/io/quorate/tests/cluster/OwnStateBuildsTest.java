@@ -64,7 +64,9 @@ class OwnStateBuildsTest {
         shard = cluster.found(3, "s", CountingBuild.NAME);
         raise(1);
         Replicas.awaitSameLsn(cluster, shard);
-        NODES.stream().filter(node -> builds.get(node).paddingBytes > 0).forEach(node -> replica(node).checkpoint(TIMEOUT).join());
+        NODES.stream()
+                .filter(node -> builds.get(node).paddingBytes > 0)
+                .forEach(node -> replica(node).checkpoint(TIMEOUT).join());
         write("x");
         Replicas.awaitSameLsn(cluster, shard);
     }

@@ -1,9 +1,5 @@
 package io.quorate.tests.cluster;
 
-import io.quorate.wal.log.RejectReason;
-import io.quorate.wal.log.AppendOutcome.Rejected;
-import io.quorate.wal.log.AppendOutcome;
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.quorate.statemachine.host.HostedShard;
@@ -12,11 +8,14 @@ import io.quorate.statemachine.raft.group.RaftView;
 import io.quorate.topology.Peer;
 import io.quorate.topology.Role;
 import io.quorate.topology.ShardDescriptor;
+import io.quorate.wal.log.AppendOutcome;
 import io.quorate.wal.log.AppendOutcome.Committed;
+import io.quorate.wal.log.AppendOutcome.Rejected;
 import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.EntryKind;
 import io.quorate.wal.log.LogRecord;
 import io.quorate.wal.log.LogVersions;
+import io.quorate.wal.log.RejectReason;
 import io.quorate.wal.log.VersionSupport;
 import io.quorate.wal.log.WriteConcern;
 import java.lang.reflect.Constructor;
@@ -25,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,9 +83,13 @@ class SmallEntriesTest {
             assertThat(witness.status().health().orElseThrow()).contains("this witness keeps", "heap");
             StripedCluster.patiently("writes stop").until(() -> {
                 AppendOutcome outcome = tryAppend(leader, 100);
-                return outcome instanceof Rejected rejected && rejected.reason() == RejectReason.DISK_FULL && rejected.message().contains("heap");
+                return outcome instanceof Rejected rejected
+                        && rejected.reason() == RejectReason.DISK_FULL
+                        && rejected.message().contains("heap");
             });
-            assertThat(leader.status().committedIndex()).as("writes go on after the warning").isGreaterThan(3 * MAX_ENTRIES);
+            assertThat(leader.status().committedIndex())
+                    .as("writes go on after the warning")
+                    .isGreaterThan(3 * MAX_ENTRIES);
             assertThat(Replicas.firstLoggedIndex(cluster, "n3", shard)).isLessThanOrEqualTo(lacked);
 
             cluster.start(away);
@@ -93,7 +97,8 @@ class SmallEntriesTest {
                 witness.checkpoint(TIMEOUT).join();
                 return witness.status().health().isEmpty();
             });
-            StripedCluster.patiently("writes resume").until(() -> tryAppend(cluster.leader(shard), 1) instanceof Committed);
+            StripedCluster.patiently("writes resume")
+                    .until(() -> tryAppend(cluster.leader(shard), 1) instanceof Committed);
         }
     }
 
@@ -134,7 +139,8 @@ class SmallEntriesTest {
     private static AppendOutcome tryAppend(HostedShard leader, int count) {
         LogRecord record = LogRecord.sessionless(EntryKind.USER, Bytes.utf8("entry"));
         return IntStream.range(0, count)
-                .mapToObj(i -> leader.append(record, WriteConcern.MAJORITY, TIMEOUT).join())
+                .mapToObj(i ->
+                        leader.append(record, WriteConcern.MAJORITY, TIMEOUT).join())
                 .toList()
                 .get(count - 1);
     }

@@ -43,11 +43,16 @@ class EditedOwnStateTest {
     }
 
     private static String count(LocalCluster nodes) {
-        return nodes.shard("n1", SHARD).query(Bytes.EMPTY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT).join().value().utf8();
+        return nodes.shard("n1", SHARD)
+                .query(Bytes.EMPTY, ReadConsistency.EVENTUAL, LocalCluster.TIMEOUT)
+                .join()
+                .value()
+                .utf8();
     }
 
     private static void awaitCount(LocalCluster nodes, String count) {
-        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(count(nodes)).isEqualTo(count));
+        await().atMost(LocalCluster.TIMEOUT).ignoreExceptions().untilAsserted(() -> assertThat(count(nodes))
+                .isEqualTo(count));
     }
 
     private static void awaitHalted(LocalCluster nodes) {
@@ -59,10 +64,12 @@ class EditedOwnStateTest {
     @Test
     @Tag("integration")
     void aReplayThatReachesAnotherDigestHaltsUntilTheOldBuildOrAnAcceptance() throws IOException {
-        try (LocalCluster nodes = LocalCluster.embedded(directory, node -> running.get()).init(1)) {
+        try (LocalCluster nodes =
+                LocalCluster.embedded(directory, node -> running.get()).init(1)) {
             nodes.run("shards create count --replicas 1 --application " + CountingBuild.NAME);
             nodes.run("app append count x");
-            Bookmark file = new Bookmark(nodes.data(1).resolve("shards/" + nodes.shard("n1", SHARD).descriptor().groupId() + ".digest"));
+            Bookmark file = new Bookmark(nodes.data(1)
+                    .resolve("shards/" + nodes.shard("n1", SHARD).descriptor().groupId() + ".digest"));
             await().atMost(LocalCluster.TIMEOUT).until(() -> !file.read().isEmpty());
             Bytes recorded = file.read();
 
@@ -89,7 +96,8 @@ class EditedOwnStateTest {
     void aRecordedDigestKeepsItsFormat() {
         Bytes stored = Bytes.wrap(HexFormat.of().parseHex("010206000000000000000704046162"));
 
-        assertThat(new RecordedState(new OutcomeDigest(1, 3, 7), 2, Bytes.utf8("ab")).encode()).isEqualTo(stored);
+        assertThat(new RecordedState(new OutcomeDigest(1, 3, 7), 2, Bytes.utf8("ab")).encode())
+                .isEqualTo(stored);
         assertThat(RecordedState.decode(stored).encode()).isEqualTo(stored);
     }
 }

@@ -1,7 +1,5 @@
 package io.quorate.tests.sequences;
 
-import java.util.function.Predicate;
-import java.util.OptionalInt;
 import io.quorate.statemachine.app.ApplyContext;
 import io.quorate.statemachine.kv.KvCommand;
 import io.quorate.statemachine.kv.KvResult;
@@ -18,8 +16,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /** Keeps the writers' keys in its own state. It understands their puts, and answers any query with all keys. */
 final class OwnKeys implements StatefulApplication {

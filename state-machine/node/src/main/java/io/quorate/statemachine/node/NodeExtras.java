@@ -20,6 +20,6 @@ record NodeExtras(
         Periods periods,
         HeapShares heap,
         boolean allowAnybody) {
-    static final NodeExtras NONE =
-            new NodeExtras(Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL, HeapShares.ofJvm(), false);
+    static final NodeExtras NONE = new NodeExtras(
+            Optional.empty(), Optional.empty(), ExpectedModules.NONE, Periods.REAL, HeapShares.ofJvm(), false);
 }

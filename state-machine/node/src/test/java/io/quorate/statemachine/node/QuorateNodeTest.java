@@ -1,8 +1,7 @@
 package io.quorate.statemachine.node;
 
-import io.quorate.statemachine.raft.TlsFiles;
-import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +9,7 @@ import io.quorate.statemachine.cluster.metadata.DescriptorJson;
 import io.quorate.statemachine.cluster.rpc.AdminClient;
 import io.quorate.statemachine.net.LoopbackPorts;
 import io.quorate.statemachine.raft.RatisShardHost;
+import io.quorate.statemachine.raft.TlsFiles;
 import io.quorate.statemachine.rocksdb.RocksDbMemory;
 import io.quorate.statemachine.rocksdb.RocksDbStateStoreFactory;
 import io.quorate.topology.NodeId;
@@ -53,7 +53,9 @@ class QuorateNodeTest {
 
         assertThatIllegalArgumentException().isThrownBy(node::start).withMessageContaining("allowAnybody()");
         assertThatIllegalArgumentException()
-                .isThrownBy(QuorateNode.builder("n1", "127.0.0.1:" + port, data).listen("0.0.0.0:" + port).tls(new TlsFiles(pem, pem, pem, false))::start)
+                .isThrownBy(QuorateNode.builder("n1", "127.0.0.1:" + port, data)
+                        .listen("0.0.0.0:" + port)
+                        .tls(new TlsFiles(pem, pem, pem, false))::start)
                 .withMessageContaining("without mutual TLS");
         assertThat(data).doesNotExist();
 

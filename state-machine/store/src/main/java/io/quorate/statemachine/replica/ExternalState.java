@@ -1,7 +1,7 @@
 package io.quorate.statemachine.replica;
 
-import java.util.Optional;
 import io.quorate.wal.log.Bytes;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** A store that is paired with an application's own state, whose changes cannot be rolled back. */

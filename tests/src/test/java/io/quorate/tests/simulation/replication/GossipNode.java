@@ -1,6 +1,5 @@
 package io.quorate.tests.simulation.replication;
 
-import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.conflict.WriteRefusedException;
 import io.quorate.gossip.replication.Action;
 import io.quorate.gossip.replication.GossipReplica;
@@ -8,6 +7,7 @@ import io.quorate.gossip.replication.LogRange;
 import io.quorate.gossip.replication.LogState;
 import io.quorate.gossip.replication.Message;
 import io.quorate.gossip.replication.ReplicaSet;
+import io.quorate.gossip.replication.ShardMark;
 import io.quorate.gossip.replication.StoredItem;
 import io.quorate.gossip.replication.WriteBatch;
 import io.quorate.gossip.replication.WriteRefusal;

@@ -1,15 +1,15 @@
 package io.quorate.statemachine.shard.compare;
 
-import io.quorate.wal.log.UnsupportedVersionException;
-import java.util.concurrent.locks.LockSupport;
 import io.quorate.statemachine.replica.outcome.RecordedState;
 import io.quorate.statemachine.shard.apply.AppliedState;
 import io.quorate.statemachine.shard.apply.StatePins;
 import io.quorate.statemachine.shard.period.Bookmark;
 import io.quorate.wal.log.Bytes;
+import io.quorate.wal.log.UnsupportedVersionException;
 import io.quorate.wal.ship.OutcomeDigest;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,10 +48,14 @@ final class DigestRecorder {
             Optional.of(file.read())
                     .filter(bytes -> !bytes.isEmpty())
                     .map(RecordedState::decode)
-                    .filter(recorded -> recorded.buildVersion() == state.application().version())
+                    .filter(recorded ->
+                            recorded.buildVersion() == state.application().version())
                     .ifPresent(state.outcomes()::expect);
         } catch (UnsupportedVersionException e) {
-            log.info("[{}] the replay is not compared with a digest of a later release: {}", replica.name(), e.getMessage());
+            log.info(
+                    "[{}] the replay is not compared with a digest of a later release: {}",
+                    replica.name(),
+                    e.getMessage());
         }
     }
 
@@ -65,7 +69,10 @@ final class DigestRecorder {
         long began = System.nanoTime();
         try {
             if (state.checkpoints().newestBytes() <= MAX_SAVE_BYTES
-                    && replica.pins.ownState().filter(own -> own.backoff().allows(began) && !own.isBeingQueried()).isPresent()) {
+                    && replica.pins
+                            .ownState()
+                            .filter(own -> own.backoff().allows(began) && !own.isBeingQueried())
+                            .isPresent()) {
                 record(began + BATCH_WAIT_NANOS);
             }
         } catch (RuntimeException e) {

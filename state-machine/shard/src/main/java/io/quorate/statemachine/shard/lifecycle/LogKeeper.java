@@ -225,6 +225,7 @@ final class LogKeeper implements LogDemand {
         long entries = state.appliedIndex().value() - state.checkpointIndex();
         return Optional.of("this witness keeps " + entries + " entries for a voter that is down or lags,"
                 + " and the indexes of the node's logs exceed their share of the heap;"
-                + " start that voter, or run 'quorate peers remove', " + (isOutOfHeap() ? "so that writes resume" : "before writes stop"));
+                + " start that voter, or run 'quorate peers remove', "
+                + (isOutOfHeap() ? "so that writes resume" : "before writes stop"));
     }
 }

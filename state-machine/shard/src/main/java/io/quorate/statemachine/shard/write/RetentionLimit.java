@@ -49,7 +49,8 @@ public final class RetentionLimit {
     /** Returns the size of the log that this replica retains if that is too much, and otherwise 0. */
     public long excessBytes() {
         long retained = retainedBytes.getAsLong();
-        boolean isTooMuch = shard.node().disk().isCrowdedBy(retained) || shard.health().logDemand().isOutOfHeap();
+        boolean isTooMuch = shard.node().disk().isCrowdedBy(retained)
+                || shard.health().logDemand().isOutOfHeap();
         return isTooMuch ? retained : 0;
     }
 
@@ -144,7 +145,8 @@ public final class RetentionLimit {
                 : "slot '" + slowest + "'; let its reader catch up, or run 'quorate slots drop'";
         crowded.put(
                 member.id(),
-                "writes are refused (DISK_FULL), because " + member.id().node() + " is short of " + (member.role() == Role.WITNESS ? "space or heap" : "space") + " and retains "
+                "writes are refused (DISK_FULL), because " + member.id().node() + " is short of "
+                        + (member.role() == Role.WITNESS ? "space or heap" : "space") + " and retains "
                         + (excessBytes >> 20) + " MiB of log for " + holder);
     }
 }

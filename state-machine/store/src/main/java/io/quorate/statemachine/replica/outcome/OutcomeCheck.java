@@ -1,8 +1,7 @@
 package io.quorate.statemachine.replica.outcome;
 
-import java.util.function.Supplier;
-import io.quorate.wal.log.Bytes;
 import io.quorate.statemachine.replica.outcome.OutcomeDiffersException.Source;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.log.LoggedOutcome;
 import io.quorate.wal.ship.OutcomeDigest;
 import java.util.ArrayDeque;
@@ -14,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 /**
  * Compares one replica's outcomes with those that could have been acknowledged. It learns of those from its own {@link OutcomeJournal}, from
@@ -161,9 +161,13 @@ public final class OutcomeCheck {
 
     /** Compares an own state, if it has just reached the recorded entry. The application computes its digest outside this monitor. */
     public void replayed(OutcomeDigest own, Supplier<Optional<Bytes>> digest) {
-        if (reached(own).filter(earlier -> digest.get().filter(now -> !now.equals(earlier)).isPresent()).isPresent()) {
+        if (reached(own)
+                .filter(earlier ->
+                        digest.get().filter(now -> !now.equals(earlier)).isPresent())
+                .isPresent()) {
             synchronized (this) {
-                difference = Optional.of(new OutcomeDiffersException(openedLsn + 1, own.lsn(), Source.EARLIER_RUN, false));
+                difference =
+                        Optional.of(new OutcomeDiffersException(openedLsn + 1, own.lsn(), Source.EARLIER_RUN, false));
                 throw difference.get();
             }
         }

@@ -1,8 +1,8 @@
 package io.quorate.statemachine.replica.outcome;
 
-import io.quorate.wal.log.Bytes;
 import io.quorate.wal.codec.Decoder;
 import io.quorate.wal.codec.Encoder;
+import io.quorate.wal.log.Bytes;
 import io.quorate.wal.ship.OutcomeDigest;
 
 /**
@@ -21,6 +21,9 @@ public record RecordedState(OutcomeDigest after, int buildVersion, Bytes digest)
     }
 
     public Bytes encode() {
-        return OutcomeDigest.write(new Encoder().u8(VERSION), after).number(buildVersion).bytes(digest).toBytes();
+        return OutcomeDigest.write(new Encoder().u8(VERSION), after)
+                .number(buildVersion)
+                .bytes(digest)
+                .toBytes();
     }
 }
